@@ -6,6 +6,7 @@ import { parse } from 'yaml'
 
 interface Workflow {
   readonly on: { readonly workflow_dispatch?: { inputs: { command: { options: string[] } } } }
+  readonly permissions: object
   readonly jobs: Readonly<Record<string, Job>>
 }
 
@@ -76,11 +77,12 @@ test('a release publishes nothing until the executables are built', (t) => {
   t.deepEqual(publishers.map(followsBuild), [true, true, true])
 })
 
-test('the job that can publish to npm installs and builds nothing', (t) => {
-  const jobs = Object.values(read('release.yml').jobs)
-  const [publisher, ...others] = jobs.filter((job) => /NPM_TOKEN/.test(JSON.stringify(job)))
-  const steps = JSON.stringify(publisher?.steps)
-  t.deepEqual(others, [])
+test('a job that has a token for npm installs and builds nothing', (t) => {
+  const hasToken = (part: unknown) => /NPM_TOKEN|id-token/.test(JSON.stringify(part))
+  const workflows = ['release.yml', 'site.yml', 'ci.yml'].map(read)
+  t.false(workflows.some(({ permissions }) => hasToken(permissions)))
+  const privileged = workflows.flatMap(({ jobs }) => Object.values(jobs)).filter(hasToken)
+  const steps = JSON.stringify(privileged.map((job) => job.steps))
   t.notRegex(steps, /checkout|npx|npm (ci|install|pack|run)/)
   t.regex(steps, /npm publish [^"]*--ignore-scripts \.\/[^"]*\.tgz/)
 })

@@ -75,13 +75,17 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: package
+          path: artifact
+      # The artifact is untrusted. Its own directory keeps npm from reading any .npmrc that it has, and
+      # a publishConfig could likewise send the token to another host.
+      - run: tar -xOf artifact/*.tgz package/package.json | jq -e '.publishConfig == null'
       # npm can trust this workflow only once the package exists, so the first release needs a token.
       - env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
           registry=$(npm config get registry)
           test -z "$NPM_TOKEN" || npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-      - run: npm publish --provenance --access public --ignore-scripts ./raft-conformance-*.tgz
+      - run: npm publish --provenance --access public --ignore-scripts ./artifact/*.tgz
 
   site:
     needs: package

@@ -7,8 +7,6 @@ on:
 
 permissions:
   contents: read
-  pages: write
-  id-token: write
 
 # A new deployment cancels any that is in progress.
 concurrency:
@@ -16,12 +14,13 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  publish:
+  # This job runs the code of our dependencies. During a release, an ID token would let it publish to npm.
+  build:
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    environment:
-      name: github-pages
-      url: ${{ steps.publish.outputs.page_url }}
+    permissions:
+      contents: read
+      pages: read
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -36,5 +35,17 @@ jobs:
       - uses: actions/upload-pages-artifact@v5
         with:
           path: docs/site/build
+
+  publish:
+    needs: build
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.publish.outputs.page_url }}
+    steps:
       - id: publish
         uses: actions/deploy-pages@v5
