@@ -2,7 +2,7 @@
  * Implements `init --lab`, which installs a trace recorder in the MIT 6.5840 labs or in other labs
  * that use the labrpc package.
  */
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -98,6 +98,7 @@ const readMissing = async (
  */
 const install = (
   io: Io,
+  directory: string,
   file: string,
   copies: readonly Copy[],
 ): Promise<E.Either<Problem, readonly string[]>> =>
@@ -109,7 +110,7 @@ const install = (
     TE.flatMap(({ original, patched, missing }) => {
       const needsPatch = patched !== original
       const createOrRestore = pipe(
-        () => io.createFiles(missing),
+        () => io.createFiles(missing, directory),
         TE.tapError(() => TE.fromTask(() => io.writeText(file, original))),
       )
       return pipe(
@@ -169,6 +170,13 @@ export const runInitLab = async (
       message:
         'cannot find src/labrpc/labrpc.go or labrpc/labrpc.go; specify the root directory of the labs',
     })
+  const withoutLinks = join(await io.realPath(directory), relative(directory, network))
+  if ((await io.realPath(network)) !== withoutLinks)
+    return reportProblem(io, options, {
+      file: network,
+      message:
+        'is reached through a symbolic link, so nothing was written; replace the link with its target',
+    })
   const raftPath = await firstFile(
     io,
     ['raft1', 'raft'].map((name) => join(network, '..', '..', name, 'raft.go')),
@@ -177,10 +185,15 @@ export const runInitLab = async (
   if (E.isLeft(text)) return reportProblem(io, options, text.left)
   const change = linesToChange(raftPath ?? 'raft.go', text.right)
   const tests = raftPath === undefined ? join(network, '..', '..', 'raft') : join(raftPath, '..')
-  const wrote = await install(io, network, copiesFor(join(network, '..'), tests, text.right))
+  const wrote = await install(
+    io,
+    directory,
+    network,
+    copiesFor(join(network, '..'), tests, text.right),
+  )
   if (E.isLeft(wrote)) return reportProblem(io, options, wrote.left)
   const next = [
-    `(cd ${tests} && RAFT_TRACE=traces go test -timeout 30m)`,
+    `(cd ${quotePath(tests)} && RAFT_TRACE=traces go test -timeout 30m)`,
     `${io.program} check ${quotePath(join(tests, 'traces'))}`,
   ]
   if (options.json) await printJson(io, { wrote: wrote.right, change, next })

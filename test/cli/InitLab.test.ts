@@ -117,3 +117,14 @@ test('init --lab leaves labrpc.go unchanged if a write fails', async (t) => {
     t.is(files.size, Object.keys(packaged).length + 1)
   }
 })
+
+test('labrpc.go is not patched through a link', async (t) => {
+  const realPath = (path: string) => Promise.resolve(path === 'mine' ? '/mine' : '/elsewhere')
+  const { io, stderr, files } = memoryIo(
+    { ...packaged, 'mine/labrpc/labrpc.go': network },
+    { realPath },
+  )
+  t.is(await main(['init', '--lab', 'mine'], io), 2)
+  t.regex(stderr(), /through a symbolic link/)
+  t.is(files.get('mine/labrpc/labrpc.go'), network)
+})

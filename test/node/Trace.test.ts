@@ -392,5 +392,6 @@ test('a link in the directory of a trace is never written through', (t) => {
   t.is(fs.readFileSync(victim, 'utf8'), 'precious')
   fs.renameSync(join(directory, 's1.ndjson'), victim)
   fs.symlinkSync(victim, join(directory, 's1.ndjson'))
+  t.throws(() => tracer.record(campaign), { code: 'ELOOP' })
   t.throws(open, { message: /s1\.ndjson is a symbolic link/ })
 })

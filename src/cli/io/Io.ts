@@ -47,11 +47,11 @@ export type Io = {
   readonly listDirectory: (path: string) => Promise<Either<Problem, readonly string[]>>
   /**
    * Creates new files and their directories. Creates nothing if any file exists or any write fails,
-   * or if a directory below `root` is a symbolic link. The root defaults to the current directory.
+   * or if a symbolic link lies between a file and `root`, the directory that the user chose.
    */
   readonly createFiles: (
     texts: ReadonlyMap<string, string>,
-    root?: string,
+    root: string,
   ) => Promise<Either<Problem, void>>
   /** Appends to a file that other processes may also write to. */
   readonly appendText: (path: string, text: string) => Promise<Either<Problem, void>>

@@ -7,7 +7,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, relative, resolve, sep } from 'node:path'
+import { dirname, relative, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { constFalse } from 'fp-ts/lib/function.js'
@@ -38,9 +38,7 @@ const isLink = (path: string): boolean =>
 
 /** Returns a directory between `root` and a file that is a symbolic link, if there is one. */
 const findLinkedDirectory = (root: string, path: string): string | undefined =>
-  relative(root, path).split(sep)[0] === '..'
-    ? undefined
-    : directoriesBetween(root, dirname(path)).slice(1).find(isLink)
+  directoriesBetween(root, dirname(path)).slice(1).find(isLink)
 
 /** Adds what it creates to `created`. It is synchronous, so that a signal handler finds that list complete. */
 const createFile = (path: string, text: string, created: string[]): void => {
@@ -68,7 +66,7 @@ const createFile = (path: string, text: string, created: string[]): void => {
 export const createFiles = async (
   base: string,
   texts: ReadonlyMap<string, string>,
-  root = '.',
+  root: string,
 ): Promise<E.Either<Problem, void>> => {
   const created: string[] = []
   const removeAll = (): void => created.toReversed().forEach(remove)

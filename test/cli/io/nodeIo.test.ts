@@ -203,7 +203,7 @@ test('an interrupt removes the new files, but not those of another process', (t)
          yield ['out/runs/new/' + k, 'text']
        }
      }
-     await nodeIo().createFiles(endlessFiles())`,
+     await nodeIo().createFiles(endlessFiles(), 'out')`,
   )
   t.is(ended.status, 130)
   t.deepEqual(readdirSync(join(root, 'out')), ['other'])
