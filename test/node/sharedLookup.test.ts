@@ -37,7 +37,7 @@ for (const [outcome, error, address] of [
 
 for (const [protocol, settings] of [
   ['TCP', { trustNetwork: true }],
-  ['TLS', { tls: { ca: '', cert: '', key: '' } }],
+  ['TLS', { tls: { ca: 'unused', cert: '', key: '' } }],
 ] as const)
   test.serial(`${protocol} connections queue only one lookup per host name`, async (t) => {
     const transport = tcpTransport({
