@@ -77,15 +77,19 @@ jobs:
           name: package
           path: artifact
       # The artifact is untrusted. Its own directory keeps npm from reading any .npmrc that it has, and
-      # a publishConfig could likewise send the token to another host.
-      - run: tar -xOf artifact/*.tgz package/package.json | jq -e '.publishConfig == null'
+      # a publishConfig could likewise send the token to another host. A tarball can hold several
+      # manifests, so the check uses npm's own reader.
+      - run: mv artifact/*.tgz release.tgz
+      - run: >-
+          NODE_PATH="$(npm root --global)/npm/node_modules" node -e
+          'require("pacote").manifest("./release.tgz").then((it) => process.exit(it.publishConfig ? 1 : 0))'
       # npm can trust this workflow only once the package exists, so the first release needs a token.
       - env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
           registry=$(npm config get registry)
           test -z "$NPM_TOKEN" || npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-      - run: npm publish --provenance --access public --ignore-scripts ./artifact/*.tgz
+      - run: npm publish --provenance --access public --ignore-scripts ./release.tgz
 
   site:
     needs: package
