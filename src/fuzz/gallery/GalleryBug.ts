@@ -50,7 +50,7 @@ export interface GalleryBug {
   /**
    * Repeats the scenario in a fresh cluster if LeaseRead is enabled and `run` finds no symptom, or does not
    * finish. Only the last read may find the leader without a lease. An earlier one could hide a broken lease,
-   * because the leader may step down, or queue later reads behind it without checking its lease.
+   * because the leader may step down, or make later reads wait without checking its lease.
    */
   readonly runWithFinalRead?: (c: GalleryCluster) => Promise<boolean>
 }
