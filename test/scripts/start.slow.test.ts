@@ -41,7 +41,7 @@ test('--verbose prints the tables, and the closing lines add up to their total',
     [...output.replaceAll(',', '').matchAll(pattern)].reduce((sum, [, n]) => sum + Number(n), 0)
   const total = sumOf(/^TogetherRemoval +conforms +\d+ +(\d+)/gm)
   t.true(total > 0)
-  t.is(sumOf(/rules match in (\d+)/g), total)
+  t.is(sumOf(/actions match in (\d+)/g), total)
 })
 
 test('a mismatch fails its part of Raft, and leaves the others inconclusive', async (t) => {

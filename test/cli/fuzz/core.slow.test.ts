@@ -21,7 +21,7 @@ test('the gallery finds nothing in the core', async (t) => {
   const core = coreAdapter({ grain: 'step', executes: true })
   const { code, stdout } = await fuzzOn(core, ['--only', 'gallery'])
   t.is(code, 0, stdout)
-  t.regex(stdout, /\n {2}gallery +[78]\d of \d+ tests ran/)
+  t.regex(stdout, /\n {2}gallery +9\d of \d+ tests ran/)
 })
 
 test('a core that takes one rule per input replays every input of generated traces', async (t) => {
