@@ -1,13 +1,19 @@
 /** Tests which requests count as forbidden. */
 import test from 'ava'
-import { isForbidden, isRedundant } from '../../src/fuzz/ForbiddenRequests.ts'
-import type { ScheduleView } from '../../src/fuzz/Schedule.ts'
+import {
+  isForbidden,
+  isRedundant,
+  requestForbiddenChanges,
+} from '../../src/fuzz/ForbiddenRequests.ts'
+import { handlerOf, type ScheduleView } from '../../src/fuzz/Schedule.ts'
 import { createTranscript, headerOf } from '../../src/fuzz/Transcript.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
+import { invariantViolated } from '../../src/raft/Invariant.ts'
 import { appendConfiguration } from '../../src/raft/Membership.ts'
+import type { AdapterInput } from '../../src/trace/Adapter.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import { coreAdapter } from './coreAdapter.ts'
-import { replayOf, runOn } from './Runs.ts'
+import { replayOf, runOn, scriptOf } from './Runs.ts'
 
 /** Returns the view of a leader in term 2 whose entries have the given terms. */
 const leaderWith = (terms: readonly number[], commitIndex: number): ScheduleView => {
@@ -116,4 +122,43 @@ test('a leader must not remove the last voter', async (t) => {
       appendConfiguration(constants, s, { voters: [], newVoters: [], learners: [] }),
   })
   t.deepEqual(failure, { kind: 'checked', names: ['entry-appended-without-cause'] })
+})
+
+test('with CatchUp, a change is forbidden unless it may only be waiting for a server to catch up', (t) => {
+  const leader = leaderWith([2], 1)
+  const configuration = { voters: ['s1', 's2'], newVoters: [], learners: ['s3'] }
+  const forbiddenOf = (mayChange: boolean, ...changes: readonly Omit<AdapterInput, 'server'>[]) => {
+    const view: ScheduleView = {
+      ...leader,
+      servers: [...leader.servers, 's4'],
+      options: { ...leader.options, CatchUp: true },
+      statusOf: (id) => ({ ...leader.statusOf(id), configuration }),
+      isEnabled: ({ action }) => mayChange && action === 'RemoveLearner',
+    }
+    return changes.map((change) => isForbidden(view, { server: 's1', ...change }))
+  }
+  const add = (j: string) => ({ action: 'AddServer', args: { j } }) as const
+  const change = (...newVoters: string[]) =>
+    ({ action: 'ChangeConfiguration', args: { newVoters } }) as const
+  t.deepEqual(forbiddenOf(false, change('s1'), add('s3'), change('s1', 's3')), [true, true, true])
+  t.deepEqual(forbiddenOf(false, add('s4'), change('s1', 's3', 's4')), [false, false])
+  t.deepEqual(forbiddenOf(true, add('s3'), change('s1', 's3')), [false, false])
+})
+
+test('with CatchUp, a leader that starts a joint change during another one is found', async (t) => {
+  const impatient: Rules = {
+    ChangeConfiguration: (constants, s, { newVoters }) =>
+      appendConfiguration(constants, s, { voters: constants.servers, newVoters, learners: [] }),
+  }
+  const plan = scriptOf(['JointConsensus', 'CatchUp'], function* (view) {
+    yield { server: 's1', action: 'Timeout' }
+    for (const k of [0, 2])
+      yield handlerOf(view.network.history()[k] ?? invariantViolated('not sent'))
+    yield { server: 's1', action: 'ChangeConfiguration', args: { newVoters: ['s1', 's2'] } }
+    yield* requestForbiddenChanges(view)
+  })
+  const failureWith = async (rules: Rules) =>
+    (await runOn(coreAdapter({ grain: 'step', rules }), plan)).failure
+  t.is(await failureWith({}), undefined)
+  t.like(await failureWith(impatient), { names: ['OneChangeAtATime'] })
 })
