@@ -149,3 +149,22 @@ test('a leader need not commit any more entries once it has applied its own remo
   t.is(await failureAfterRemoving('s1'), undefined)
   t.is(await failureAfterRemoving('s3'), 'omitted')
 })
+
+test('a non-voter’s election timer can fire only if the adapter reports it', async (t) => {
+  const mayFire = async (fields: object): Promise<boolean> => {
+    const responses = [
+      { ready: true, does: AUTOMATIC },
+      { state: {}, sent: [], ...fields },
+    ]
+    let isEnabled = false
+    const plan = scriptOf(['SingleServerChanges'], function* (view) {
+      yield { server: 's3', action: 'Restart' }
+      isEnabled = view.isEnabled({ server: 's3', action: 'Timeout' })
+    })
+    const cluster = { ...plan.cluster, initialVoters: ['s1', 's2'] }
+    await runOn(() => JSON.stringify(responses.shift()), { ...plan, cluster })
+    return isEnabled
+  }
+  t.false(await mayFire({}))
+  t.true(await mayFire({ timers: ['election'] }))
+})
