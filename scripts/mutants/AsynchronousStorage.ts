@@ -21,7 +21,7 @@ const options = { AsynchronousStorage: true }
  * Returns an AppendEntries handler that treats the log as durable through the index that `upTo`
  * returns.
  */
-const acknowledgeUpTo = (
+export const acknowledgeUpTo = (
   upTo: (before: Server, after: Server, last: Index) => Index,
 ): Rule<Received> =>
   mapStep(HandleAppendEntriesRequest, (step, before, { m }) =>

@@ -1,5 +1,6 @@
 /** Draws a short run as a message chart in plain text, with one lane per server and one row per step. */
 import { observedLastIndex } from '../check/observed/Observation.ts'
+import { lostMessageOf } from '../fuzz/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { abbreviate } from './Format.ts'
@@ -116,9 +117,19 @@ const drawLanes = (servers: readonly string[], { server, message }: TraceLine): 
   }).join('')
 }
 
+const showRow = (number: string, lanes: string, text: string): string =>
+  `${number.padStart(4)}  ${lanes}   ${abbreviate(text, 160)}`
+
+/** Returns the row for a lost message, whose arrow ends in an x. */
+const showLoss = (servers: readonly string[], message: ObservedMessage): string => {
+  const arrow = drawLanes(servers, { server: message.dest ?? '', message })
+  return showRow('', arrow.replace(/[<>]/, 'x'), `${showMessage(message)} is lost`)
+}
+
 /**
  * Returns a heading and one row for each line from index `start` on. A row has the line's number in the
- * trace file, its input, and the variables that it changed. A message appears when it is received.
+ * trace file, its input, and the variables that it changed. A message appears when it is received. If a
+ * gallery test lost it on purpose, it gets a row without a number after the line that sent it.
  */
 export const showTextChart = (
   servers: readonly string[],
@@ -129,8 +140,12 @@ export const showTextChart = (
   const rows = lines.map((line, k) => {
     const before = states.get(line.server) ?? INITIAL_STATE
     states.set(line.server, line.state ?? before)
-    return `${String(k + 2).padStart(4)}  ${drawLanes(servers, line)}   ${abbreviate(showStep(line, before), 160)}`
+    const lost = lostMessageOf(line)
+    return [
+      showRow(String(k + 2), drawLanes(servers, line), showStep(line, before)),
+      ...(lost === undefined ? [] : [showLoss(servers, lost)]),
+    ]
   })
   const heading = servers.map((id) => id.slice(0, LANE_WIDTH - 1).padEnd(LANE_WIDTH)).join('')
-  return [`line  ${heading.trimEnd()}`, ...rows.slice(start)]
+  return [`line  ${heading.trimEnd()}`, ...rows.slice(start).flat()]
 }

@@ -80,7 +80,10 @@ export const heartbeatLease = (
   let readCount = 0
 
   const isQuorum = (leader: string, followers: readonly string[], mistake?: string): boolean => {
-    const latest = states.get(leader)?.log?.findLast((entry) => entry.configuration)?.configuration
+    const { log = [], lastApplied } = states.get(leader) ?? {}
+    const appliesLate = config.options?.includes('ConfigurationAppliedLate')
+    const effective = appliesLate ? log.slice(0, lastApplied) : log
+    const latest = effective.findLast((entry) => entry.configuration)?.configuration
     const { voters = initialVoters, newVoters = [], learners = [] } = latest ?? {}
     const isMajority = (group: readonly string[]): boolean => {
       const counts = (id: string): boolean =>

@@ -94,7 +94,7 @@ test('a gallery test applies unless the library lacks every way to run it', (t) 
     }),
   )
   t.false(
-    applies('UncommittedRemovalStopsResponses', { alwaysUses: { ConfigurationAppliedLate: '' } }),
+    applies('UncommittedConfigurationIgnored', { alwaysUses: { ConfigurationAppliedLate: '' } }),
   )
   t.false(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }))
   t.true(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }, 'affected'))

@@ -1,4 +1,5 @@
 /** Gallery runs for bugs in terms, voting, and leadership transfer. */
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {
@@ -75,6 +76,10 @@ const startTransfer = async (c: GalleryCluster): Promise<void> => {
   await proposeAndReplicate(c, 's1', 's3')
   await perform(c, 's1', 'TransferLeadership', { j: 's2' })
 }
+
+/** Returns true if `voter` does not respond to pre-candidate s3, although it hears from no leader. */
+const ignoresPreVote = async (c: GalleryCluster, voter: ServerId): Promise<boolean> =>
+  (await deliverVoteRequest(c, await voteRequest(c, 's3', voter))).length === 0
 
 export const electionBugs: readonly GalleryBug[] = [
   {
@@ -250,14 +255,19 @@ export const electionBugs: readonly GalleryBug[] = [
     catalogNumber: 12,
     section: 'D 9.6',
     seenIn: 'rabbitmq/ra#439',
-    symptom: 'a pre-vote request with a stale term gets no response',
+    symptom: 'a pre-candidate with a stale term gets no response, and so never learns the new term',
     optionSets: [['PreVote']],
     run: async (c) => {
-      await campaign(c, 's1', 's2')
-      await campaign(c, 's1', 's2')
-      await timeOut(c, 's3')
-      const request = await voteRequest(c, 's3', 's1')
-      return (await deliver(c, request)).length === 0
+      // One term behind, s3 asks for the very term in which the others have voted. Two terms behind, it asks
+      // for an earlier one. Servers often handle these requests in different branches, which can depend on the role.
+      for (let termsBehind = 1; termsBehind <= 2; termsBehind++) {
+        await campaign(c, 's1', 's2')
+        await timeOut(c, 's3')
+        if (await ignoresPreVote(c, 's1')) return true
+        await obtainVote(c, 's1', 's2')
+        if (await ignoresPreVote(c, 's2')) return true
+      }
+      return false
     },
   },
   {

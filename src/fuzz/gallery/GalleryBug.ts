@@ -32,7 +32,7 @@ export interface GalleryBug {
   readonly voters?: number
   /** Alternative sets of required options. The run uses the first set that the adapter supports. */
   readonly optionSets?: readonly (readonly OptionName[])[]
-  /** An option that makes the run meaningless. The bug is not tested if the option is enabled. */
+  /** An option that makes the symptom legal or impossible. The bug is not tested if it is enabled. */
   readonly excludedOption?: OptionName
   /** A capability that the adapter must list in `can`. */
   readonly needs?: AdapterCapability
@@ -56,9 +56,8 @@ export interface GalleryBug {
 }
 
 /** The implementation under test, accessed through its adapter. */
-export interface GallerySubject {
+export interface GallerySubject extends Pick<GalleryCluster, 'ask' | 'onLoss'> {
   readonly begin: (cluster: InitRequest) => Promise<ReadyResponse | RejectedResponse>
-  readonly ask: GalleryCluster['ask']
 }
 
 /** The result of testing an implementation for one bug. */
@@ -93,7 +92,7 @@ const requiredAutomaticActions = (options: readonly OptionName[]): readonly Acti
 /** Starts a cluster for the bug's run. Aborts the run if the adapter lacks a required feature. */
 const startCluster = async (
   bug: GalleryBug,
-  { begin, ask }: GallerySubject,
+  { begin, ask, onLoss }: GallerySubject,
 ): Promise<GalleryCluster> => {
   const { optionSets = [[]], excludedOption, needs } = bug
   const servers = serverIds(bug.servers ?? 3)
@@ -137,6 +136,7 @@ const startCluster = async (
       mayDecline,
       isOrdered: ready.network === 'ordered',
       ask,
+      ...(onLoss && { onLoss }),
       network: createNetwork(),
       inputs: [],
       reads: [],

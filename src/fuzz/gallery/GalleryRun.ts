@@ -14,6 +14,7 @@ import {
   findInvalidLine,
   headerOf,
   lineOf,
+  noteLoss,
   type Transcript,
   withReplayNote,
   withStage,
@@ -108,6 +109,7 @@ const recordingSubject = (
       recording.runs.at(-1)?.exchanges.push({ input, response: response.right })
       return response.right
     },
+    onLoss: (position) => noteLoss(recording.transcript?.lines ?? [], position),
   }
 }
 

@@ -39,17 +39,19 @@ export const cannotRequest = (actions: string): string =>
   `the test needs to request ${actions}, which the adapter declines or lists in "does"`
 
 /**
- * Completes a failover by having the new leader s2 commit a command with `peers`. Returns a function that
+ * Completes a failover by having the new leader s2 commit an entry with `peers`. Returns a function that
  * tells whether s1 has served a read that began after this commit, and that is therefore stale.
  */
 export const commitWithoutOldLeader = async (
   c: GalleryCluster,
   ...peers: ServerId[]
 ): Promise<() => boolean> => {
-  const index = await proposeAndReplicate(c, 's2', ...peers)
+  const before = commitIndexOf(c, 's2')
+  await proposeAndReplicate(c, 's2', ...peers)
+  // Committing its no-op entry may put s2 into a configuration in which `peers` cannot commit the command.
   assume(
-    commitIndexOf(c, 's2') >= index,
-    'the test needs s2 to commit a command as the new leader, but s2 did not',
+    commitIndexOf(c, 's2') > before,
+    'the test needs s2 to commit an entry as the new leader, but s2 did not',
   )
   const earlier = c.reads.length
   return () => c.reads.slice(earlier).some(({ server, isServed }) => server === 's1' && isServed)

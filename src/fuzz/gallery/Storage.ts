@@ -1,15 +1,19 @@
 /** Gallery runs for bugs in persistence and crash recovery. */
-import type { AdapterEnvelope } from '../../trace/Adapter.ts'
+import type { Index, ServerId } from '../../raft/Scalars.ts'
+import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {
   perform,
+  deliver,
   deliveryOf,
   type GalleryCluster,
   requireInput,
   lastExecuted,
   messageField,
   mustDeliver,
+  intercept,
   lastIndexOf,
+  lastTermOf,
   stateField,
   assume,
   termOf,
@@ -20,6 +24,8 @@ import {
   requestWithEntry,
   commitsWith,
   divergeLogs,
+  elect,
+  expireLeaderContact,
   isGrant,
   isSuccess,
   deliverVoteRequest,
@@ -30,11 +36,34 @@ import {
   delayedVoteRequest,
   obtainVote,
   proposeAndReplicate,
+  sendHeartbeat,
+  timeOut,
 } from './Steps.ts'
 
 /** Returns true if s2, which had voted for s1, changed only one of currentTerm and votedFor. */
 const isTorn = (c: GalleryCluster): boolean =>
   (stateField(c, 's2', 'votedFor') === 's1') !== (termOf(c, 's2') === termOf(c, 's1'))
+
+/** Returns the input that makes `s` a candidate. With PreVote, that takes a pre-vote from s3. */
+const electionInput = async (c: GalleryCluster, s: ServerId): Promise<AdapterInput> => {
+  if (!c.options.includes('PreVote')) return { server: s, action: 'Timeout' }
+  assume(
+    c.does.includes('BecomeCandidate'),
+    'the test needs the implementation to take BecomeCandidate automatically, but the adapter does not list it in "does"',
+  )
+  await timeOut(c, s)
+  return deliveryOf(c, await obtainVote(c, s, 's3'))
+}
+
+/** Aborts the run unless the server is still writing the end of its log. Returns its durableIndex. */
+const assumePendingWrite = (c: GalleryCluster, s: ServerId): Index => {
+  const durable = stateField(c, s, 'durableIndex')
+  assume(
+    durable < lastIndexOf(c, s),
+    `the test needs a pending write, but ${s} made the entries durable immediately`,
+  )
+  return durable
+}
 
 /** Returns true if a follower with a slow disk acknowledges entries that are not yet durable. */
 const acknowledgesUnwritten = async (
@@ -44,11 +73,7 @@ const acknowledgesUnwritten = async (
   const { dest } = request.message
   c.slow.add(dest)
   const responses = await mustDeliver(c, request)
-  const durable = stateField(c, dest, 'durableIndex')
-  assume(
-    durable < lastIndexOf(c, dest),
-    `the test needs a pending write, but ${dest} made the entries durable immediately`,
-  )
+  const durable = assumePendingWrite(c, dest)
   return responses.some(
     (envelope) => isSuccess(envelope) && messageField(envelope, 'matchIndex') > durable,
   )
@@ -178,11 +203,11 @@ export const storageBugs: readonly GalleryBug[] = [
     symptom:
       'a crash leaves a candidate with currentTerm from one election and votedFor from another',
     needs: 'crash',
-    excludedOption: 'PreVote',
     maskedBy: ['VoteForgottenAtRestart'],
     run: async (c, crash) => {
-      await startRivalElections(c)
-      await requireInput(c, { server: 's2', action: 'Timeout', crash })
+      await campaign(c, 's1', 's2')
+      await obtainVote(c, 's1', 's2')
+      await requireInput(c, { ...(await electionInput(c, 's2')), crash })
       return isTorn(c)
     },
   },
@@ -193,11 +218,11 @@ export const storageBugs: readonly GalleryBug[] = [
     seenIn: 'textbook',
     symptom: 'a candidate that crashes after requesting votes loses its vote for itself',
     needs: 'crash',
-    excludedOption: 'PreVote',
     maskedBy: ['VoteForgottenAtRestart'],
     run: async (c, crash) => {
-      const sent = await requireInput(c, { server: 's1', action: 'Timeout', crash })
-      return sent.length > 0 && stateField(c, 's1', 'votedFor') !== 's1'
+      const sent = await requireInput(c, { ...(await electionInput(c, 's1')), crash })
+      const hasAsked = sent.some(({ message }) => message.type === 'RequestVoteRequest')
+      return hasAsked && stateField(c, 's1', 'votedFor') !== 's1'
     },
   },
   {
@@ -210,10 +235,10 @@ export const storageBugs: readonly GalleryBug[] = [
     maskedBy: ['VoteForgottenAtRestart'],
     run: async (c, crash) => {
       await campaign(c, 's1', 's2')
-      const sent = await requireInput(c, {
-        ...deliveryOf(c, await voteRequest(c, 's1', 's2')),
-        crash,
-      })
+      const request = await voteRequest(c, 's1', 's2')
+      // With leases, even a new server disregards vote requests until its leader contact lapses.
+      await expireLeaderContact(c, 's2')
+      const sent = await requireInput(c, { ...deliveryOf(c, request), crash })
       return sent.some(isGrant) && stateField(c, 's2', 'votedFor') !== 's1'
     },
   },
@@ -266,6 +291,37 @@ export const storageBugs: readonly GalleryBug[] = [
     run: async (c) => {
       const shared = await divergeLogs(c)
       return acknowledgesUnwritten(c, await requestWithEntry(c, 's2', 's1', shared + 1))
+    },
+  },
+  {
+    name: 'ReplacedWriteCompletesLate',
+    catalogNumber: 24,
+    section: 'D 10.2',
+    seenIn: 'etcd',
+    symptom: 'a follower treats an entry as durable once the entry that it replaced is written',
+    optionSets: [['AsynchronousStorage']],
+    maskedBy: ['WipedServerRejoins', 'AcknowledgedBeforeWritten'],
+    run: async (c) => {
+      await bootstrap(c)
+      c.slow.add('s1')
+      const index = await propose(c, 's1')
+      await elect(c, 's2', 's3')
+      if (lastIndexOf(c, 's2') < index) await propose(c, 's2')
+      const request = await requestWithEntry(c, 's2', 's1', index)
+      assumePendingWrite(c, 's1')
+      await mustDeliver(c, request)
+      assumePendingWrite(c, 's1')
+      const responses = [...(await perform(c, 's1', 'CompleteWrite'))]
+      // A follower may acknowledge a completed write only in its response to the next request.
+      await sendHeartbeat(c, 's2', 's1')
+      for (const next of intercept(c, ({ message }) => message.dest === 's1'))
+        responses.push(...(await deliver(c, next)))
+      const isClaimed =
+        stateField(c, 's1', 'durableIndex') >= index ||
+        responses.some((each) => isSuccess(each) && (each.message.matchIndex ?? 0) >= index)
+      // A server may cancel the first write or complete both at once, so only a restart can refute the claim.
+      await perform(c, 's1', 'Restart')
+      return isClaimed && lastTermOf(c, 's1') < termOf(c, 's2')
     },
   },
   {

@@ -84,3 +84,40 @@ test('a protocol error is reported whether the test passes or fails', async (t) 
     t.regex(stderr, /no-such-name/)
   }
 })
+
+const STALLS = [
+  {
+    name: 'LostSnapshotNeverResent',
+    link: 's1 sent to s3',
+    row: '+-------x   InstallSnapshot (term 1, last 3@1) is lost',
+    cause: 'The leader never resent the snapshot.',
+  },
+  {
+    name: 'RepeatedSnapshotNeverAcknowledged',
+    link: 's3 sent to s1',
+    row: 'x-------+   InstallSnapshot response (term 1, last 6) is lost',
+    cause: 'The leader sent 50 more snapshot requests. A follower must respond',
+  },
+]
+
+for (const { name, link, row, cause } of STALLS)
+  test(`the report of ${name} shows where the message was lost`, async (t) => {
+    const { core } = faultyCores.find(({ bug }) => bug === name) ?? {}
+    const faulty = basic({ ...core, options: ['Compaction'] })
+    const { code, stdout, files } = await runTest(name, faulty)
+    t.is(code, 1)
+    t.true(stdout.includes(cause), stdout)
+    const [, line = ''] = new RegExp(`message that ${link} on line (\\d+)`).exec(stdout) ?? []
+    const rows = stdout.split('\n').map((each) => each.trim())
+    t.is(rows[rows.findIndex((each) => each.startsWith(`${line}  `)) + 1], row, stdout)
+    const saved = savedRun(files)
+    t.regex(saved['run.ndjson'].split('\n')[Number(line) - 1] ?? '', /"note":\{"lost":\d\}/)
+    t.like(await fuzzOn(faulty, ['run.ndjson'], saved), { code: 1 })
+    t.like(await fuzzOn(basic({ options: ['Compaction'] }), ['run.ndjson'], saved), { code: 0 })
+  })
+
+test('the report of a shrunk run says that the symptom appeared before shrinking', async (t) => {
+  const name = 'TruncatesWithoutConflict'
+  const { stdout } = await runTest(name, coreWith(name), '--fail-fast')
+  t.true(stdout.includes(`\nBefore this run was shrunk, the gallery test ${name} observed`), stdout)
+})

@@ -1,5 +1,6 @@
 /** Connects the core, with or without injected bugs, to the bug gallery. */
 import type { OptionName } from '../../../src/raft/Constants.ts'
+import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import {
   type GalleryBug,
   type GalleryFinding,
@@ -69,4 +70,14 @@ export const findingsOf = async (bugs: readonly GalleryBug[], subject: GallerySu
   const findings: GalleryFinding[] = []
   for await (const finding of testForBugs(bugs, subject)) findings.push(finding)
   return findings
+}
+
+/** Returns a finding's verdict, or the reason why its test did not run. */
+export const outcomeOf = (finding: GalleryFinding): string =>
+  'why' in finding ? finding.why : finding.verdict
+
+/** Returns the outcomes of the named tests, in the order of the gallery. */
+export const outcomesFor = async (subject: GallerySubject, ...names: string[]) => {
+  const tests = gallery.filter(({ name }) => names.includes(name))
+  return (await findingsOf(tests, subject)).map(outcomeOf)
 }
