@@ -47,6 +47,11 @@ const withVoters = (configuration: Configuration, ids: readonly ServerId[]): Con
   voters: ids.reduce(withServer, configuration.voters),
 })
 
+export const countingLearners: QuorumCheck = (constants, s, servers) => {
+  const configuration = configurationOf(constants, s)
+  return isQuorum(withVoters(configuration, configuration.learners), servers)
+}
+
 const quorums: readonly Mutant[] = [
   defineMutant({
     name: 'JointElectionByUnionMajority',
@@ -95,12 +100,7 @@ const quorums: readonly Mutant[] = [
     section: 'D 4.2',
     options: CatchUp,
     describe: 'a leader counts learners toward the commit quorum',
-    replaces: {
-      AdvanceCommitIndex: commitsIf((constants, s, servers) => {
-        const configuration = configurationOf(constants, s)
-        return isQuorum(withVoters(configuration, configuration.learners), servers)
-      }),
-    },
+    replaces: { AdvanceCommitIndex: commitsIf(countingLearners) },
   }),
   defineMutant({
     name: 'RemovedLeaderCountsItself',

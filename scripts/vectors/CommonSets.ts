@@ -27,7 +27,13 @@ export const inapplicable: Readonly<Record<string, readonly string[]>> = {
     'ChunkAdvancesCommitIndex',
     'SnapshotOffsetNeverDecreases',
   ],
-  learners: ['RemovedLeaderAddsLearner', 'LearnersDroppedAfterJoint', 'LearnerIgnoresVoteRequests'],
+  learners: [
+    'RemovedLeaderAddsLearner',
+    'LearnersDroppedAfterJoint',
+    'LearnerIgnoresVoteRequests',
+    'LearnerCountsTowardElection',
+    'LearnerCampaigns',
+  ],
   '`SlowStateMachine`': [
     'SnapshotCoversUnappliedEntries',
     'SnapshotComparedWithLastApplied',

@@ -3,6 +3,7 @@ import { type FuzzStage, includesStage, STAGE_OPTIONS, stagesThrough } from '../
 import type { GalleryBug } from './GalleryBug.ts'
 import { clientBugs } from './Clients.ts'
 import { electionBugs } from './Elections.ts'
+import { learnerBugs } from './Learners.ts'
 import { leaseBugs } from './Leases.ts'
 import { membershipBugs } from './Membership.ts'
 import { replicationBugs } from './Replication.ts'
@@ -14,6 +15,7 @@ export const gallery: readonly GalleryBug[] = [
   ...replicationBugs,
   ...storageBugs,
   ...membershipBugs,
+  ...learnerBugs,
   ...snapshotBugs,
   ...clientBugs,
   ...leaseBugs,

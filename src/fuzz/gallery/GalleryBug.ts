@@ -26,6 +26,8 @@ export interface GalleryBug {
   readonly seenIn: string
   /** The behavior that the run observes in an affected implementation. */
   readonly symptom: string
+  /** Says how an adapter can cause the symptom in a correct implementation, and how to fix that adapter. */
+  readonly advice?: string
   /** The number of servers. Defaults to 3. */
   readonly servers?: number
   /** The number of initial voters. Defaults to all servers. */

@@ -1,0 +1,152 @@
+/**
+ * Gallery runs for learners that act or count as voters (dissertation §4.2.1).
+ *
+ * The tests of quorums use two voters and one learner. One voter and the learner are then enough for a faulty
+ * server, whether it takes the size of its quorum from the voters or from all members.
+ */
+import type { ServerId } from '../../raft/Scalars.ts'
+import type { GalleryBug } from './GalleryBug.ts'
+import {
+  abortRun,
+  appliesLate,
+  assume,
+  commitIndexOf,
+  deliver,
+  type GalleryCluster,
+  intercept,
+  isLeader,
+  lastIndexOf,
+  logTailOf,
+  mustDeliver,
+  offerInput,
+  stateField,
+  stateOf,
+} from './GalleryCluster.ts'
+import { addLearner, anyChange, appendLearner } from './MembershipSteps.ts'
+import {
+  ackOfEntry,
+  bootstrap,
+  campaign,
+  deliverVoteRequest,
+  fireElectionTimer,
+  isGrant,
+  propose,
+  replicate,
+  timeOut,
+} from './Steps.ts'
+
+/** Aborts the run if leader s1 has made `j` a voter, as some leaders do once a learner has caught up. */
+const assumeNotPromoted = (c: GalleryCluster, j: ServerId): void => {
+  const configurations = [stateOf(c, 's1'), ...logTailOf(c, 's1')].map((it) => it.configuration)
+  assume(
+    !configurations.some((it) => it?.voters?.includes(j) === true || it?.newVoters?.includes(j)),
+    `the test needs ${j} to remain a learner, but s1 made it a voter`,
+  )
+}
+
+const startWithLearner = async (c: GalleryCluster): Promise<void> => {
+  await bootstrap(c)
+  await addLearner(c, 's3')
+  assumeNotPromoted(c, 's3')
+}
+
+/** Lets s2 ask learner s3 for its vote or pre-vote, and delivers the response if s3 grants it. */
+const askLearner = async (c: GalleryCluster): Promise<'not asked' | 'denied' | 'granted'> => {
+  const action = stateField(c, 's2', 'role') === 'PreCandidate' ? 'RequestPreVote' : 'RequestVote'
+  if (!c.does.includes(action)) await offerInput(c, { server: 's2', action, args: { j: 's3' } })
+  const type = action === 'RequestPreVote' ? 'PreVoteRequest' : 'RequestVoteRequest'
+  const request = intercept(
+    c,
+    ({ message }) => message.type === type && message.source === 's2' && message.dest === 's3',
+  ).at(-1)
+  if (request === undefined) return 'not asked'
+  const grant = (await deliverVoteRequest(c, request)).find(isGrant)
+  if (grant === undefined) return 'denied'
+  await deliver(c, grant)
+  return 'granted'
+}
+
+/** Fires the election timer of learner s4, unless the adapter shows that it has none. Returns true if s4 campaigns. */
+const learnerCampaigns = async (c: GalleryCluster): Promise<boolean> => {
+  if (c.latest.get('s4')?.timers?.includes('election') === false) return false
+  await fireElectionTimer(c, 's4')
+  if (stateField(c, 's4', 'role') === 'Follower') return false
+  assumeNotPromoted(c, 's4')
+  return true
+}
+
+export const learnerBugs: readonly GalleryBug[] = [
+  {
+    name: 'LearnerCountsTowardCommit',
+    catalogNumber: 41,
+    section: 'D 4.2',
+    seenIn: 'textbook',
+    symptom: 'a leader commits an entry that only it and a learner have',
+    ...anyChange,
+    voters: 2,
+    run: async (c) => {
+      await startWithLearner(c)
+      const earlier = await ackOfEntry(c, 's1', 's2', await propose(c, 's1'))
+      const index = await propose(c, 's1')
+      assume(
+        commitIndexOf(c, 's1') < index,
+        'the test needs s1 to wait for an acknowledgment, but s1 committed an entry alone',
+      )
+      await mustDeliver(c, await ackOfEntry(c, 's1', 's3', index))
+      // Some leaders count the replicas only when a voter responds.
+      if (commitIndexOf(c, 's1') < index) await mustDeliver(c, earlier)
+      return commitIndexOf(c, 's1') >= index
+    },
+  },
+  {
+    name: 'LearnerCountsTowardElection',
+    catalogNumber: 65,
+    section: 'D 4.2',
+    seenIn: 'textbook',
+    symptom: 'a server wins an election or a pre-vote with the vote of a learner',
+    advice:
+      'If your Raft never asks a learner, its adapter must refuse RequestVote and RequestPreVote for one.',
+    ...anyChange,
+    voters: 2,
+    run: async (c) => {
+      await startWithLearner(c)
+      if (c.options.includes('PreVote') && (await timeOut(c, 's2'))) {
+        await askLearner(c)
+        if (stateField(c, 's2', 'role') === 'Candidate') return true
+      }
+      await campaign(c, 's2', 's1')
+      if ((await askLearner(c)) === 'denied')
+        abortRun(
+          'the test needs the vote that s2 requested from a learner, but s3 did not grant it',
+        )
+      return isLeader(c, 's2')
+    },
+  },
+  {
+    name: 'LearnerCampaigns',
+    catalogNumber: 65,
+    section: 'D 4.2',
+    seenIn: 'hashicorp/raft#483',
+    symptom: 'a learner starts an election or a pre-vote when its election timer fires',
+    advice:
+      "If the adapter starts elections directly, it may have bypassed your Raft's check for a learner. Have it advance the server's clock instead.",
+    ...anyChange,
+    servers: 4,
+    voters: 3,
+    run: async (c) => {
+      await bootstrap(c)
+      await appendLearner(c, 's4')
+      // A voter may campaign until its removal is committed. A server that implements this as "until the
+      // latest configuration is committed" also lets a learner campaign.
+      if (appliesLate(c)) {
+        // The leader sends s4 nothing before the commit, so the closest state is an unapplied entry.
+        c.slow.add('s4')
+        await replicate(c, 's1', 's2', 's3', 's4')
+        c.slow.delete('s4')
+      } else await ackOfEntry(c, 's1', 's4', lastIndexOf(c, 's1'))
+      if (await learnerCampaigns(c)) return true
+      await replicate(c, 's1', 's2', 's3', 's4')
+      return learnerCampaigns(c)
+    },
+  },
+]
