@@ -1,5 +1,6 @@
 /** Draws a short run as a message chart in plain text, with one lane per server and one row per step. */
 import { observedLastIndex } from '../check/observed/Observation.ts'
+import { withoutPadding } from '../fuzz/CommandPadding.ts'
 import { lostMessageOf } from '../fuzz/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
@@ -76,13 +77,15 @@ const showLocalInput = (line: TraceLine, before: ObservedState): string => {
   const [action = 'step'] = namesOf(line)
   const isHeartbeat = /^(AppendEntries|InstallSnapshot)$/.test(action) && line.args === undefined
   if (isHeartbeat) return 'Heartbeat timeout'
-  const { c, n, N, ...others } = line.args ?? {}
+  const { c, n, N, v, ...others } = line.args ?? {}
+  const command = v === undefined ? [] : [withoutPadding(v)]
   const numbers = fieldsOf({
     client: action === 'RegisterClient' ? openedSession(line, before) : c,
     [action === 'SessionRequest' ? 'request' : 'count']: n,
     index: N,
+    length: v === command[0] ? undefined : v?.length,
   })
-  const name = [action, ...Object.values(others)].join(' ')
+  const name = [action, ...command, ...Object.values(others)].join(' ')
   return numbers.length === 0 ? name : `${name} (${numbers.join(', ')})`
 }
 

@@ -4,6 +4,7 @@ import type { ServerId } from '../../raft/Scalars.ts'
 import { newRng, type Rng } from '../../sim/Rng.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import { ACTIONS, type ObservedArguments } from '../../trace/RaftTrace.ts'
+import { nthCommand } from '../CommandPadding.ts'
 import { give, isForbidden, isRedundant } from '../ForbiddenRequests.ts'
 import {
   asSent,
@@ -92,7 +93,14 @@ export const createChooser = (
     (action) => !actions[action].parameters.includes('m') && isRequestable(view, action),
   )
   let commands = 0
-  return { view, rng: newRng(seed), mix, counts, localActions, nextCommand: () => `v${++commands}` }
+  return {
+    view,
+    rng: newRng(seed),
+    mix,
+    counts,
+    localActions,
+    nextCommand: () => nthCommand(++commands),
+  }
 }
 
 /** Shuffles items so that heavier ones tend to come first (Efraimidis and Spirakis, 2006). Omits those without weight. */
