@@ -7,6 +7,7 @@ import { TakeSnapshot } from '../../src/raft/Compaction.ts'
 import { AppendEntries } from '../../src/raft/LogReplication.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import { withAlteredState } from '../../scripts/mutants/Patch.ts'
+import { fuzzOn, type Responder, traceOf } from '../cli/fuzz/fuzzOn.ts'
 import { coreAdapter } from './coreAdapter.ts'
 import { replayOf, runOn, scriptOf } from './Runs.ts'
 
@@ -58,4 +59,30 @@ test('a leader that sends neither its snapshot nor the entries is stuck', async 
     yield { server: 's2', action: 'TakeSnapshot' }
   })
   t.is((await runOn(respond, { ...plan, mode: 'recovery' })).failure?.kind, 'stuck')
+})
+
+/** Returns the advice about trailing entries in the report of a snapshot test. */
+const adviceFor = async (respond: Responder, gallery = 'ChunksOutOfOrder') => {
+  const trace = traceOf({ servers: ['s1'], note: { gallery } }, { server: 's1', action: 'Timeout' })
+  const { stdout } = await fuzzOn(respond, ['run.ndjson'], trace)
+  return /to test more +(keep at most one trailing entry)/.exec(stdout)?.[1]
+}
+
+test('the report says what to change if trailing entries keep a snapshot test from running', async (t) => {
+  const reportingStartOfLog = coreAdapter({
+    grain: 'step',
+    rules: {
+      TakeSnapshot: withAlteredState(
+        TakeSnapshot,
+        (s) => ({ ...s, lastApplied: s.lastApplied - 1 }),
+        ({ lastApplied }) => ({ lastApplied }),
+      ),
+    },
+  })
+  t.truthy(await adviceFor(keepingEntries('sends them')))
+  t.truthy(await adviceFor(reportingStartOfLog))
+  // In this test, the follower lacks only one entry, which the leader may keep.
+  t.falsy(await adviceFor(keepingEntries('sends them'), 'StaleSnapshotInstalled'))
+  t.falsy(await adviceFor(sendingOnRequest({})))
+  t.falsy(await adviceFor(sendingOnRequest({ InstallSnapshot: () => none })))
 })

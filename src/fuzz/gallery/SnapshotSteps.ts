@@ -6,12 +6,14 @@ import {
   assume,
   commitIndexOf,
   type GalleryCluster,
+  hasLogOf,
   intercept,
   lastIndexOf,
   lose,
   mustDeliver,
   perform,
   snapshotIndexOf,
+  stateField,
 } from './GalleryCluster.ts'
 import { bootstrap, exchange, exchangeUntil, propose, replicate, sendHeartbeat } from './Steps.ts'
 
@@ -28,11 +30,22 @@ const matchLaterChunk = () => {
     isLastChunk(envelope) || (isChunk(envelope) && (envelope.message.offset ?? count++) > 0)
 }
 
+/**
+ * The reasons for which trailing entries keep a test from running. An adapter that keeps them either reports the
+ * snapshot that it took and still sends the entries, or reports a snapshot that ends where its log begins.
+ */
+export const TRAILING_ENTRIES = {
+  sent: 'the test needs the leader to send its snapshot, but it sent the entries that the snapshot covers',
+  excluded: 'the test needs a snapshot that ends at commitIndex, but it ends earlier',
+} as const
+
 /** Has the server take a snapshot of all its committed entries. Returns lastIncludedIndex. */
 export const compact = async (c: GalleryCluster, s: ServerId): Promise<Index> => {
   await perform(c, s, 'TakeSnapshot')
+  const index = stateField(c, s, 'snapshot').lastIncludedIndex
+  assume(index === undefined || index >= commitIndexOf(c, s), TRAILING_ENTRIES.excluded)
   assume(
-    snapshotIndexOf(c, s) === commitIndexOf(c, s),
+    index === commitIndexOf(c, s),
     `the test needs a snapshot that ends at commitIndex, but the snapshot of ${s} ends elsewhere`,
   )
   // A leader may send its new snapshot at once, and then wait a long time before it does so again.
@@ -50,8 +63,19 @@ export const compactPastFollower = async (c: GalleryCluster, server = 's1'): Pro
   return compact(c, server)
 }
 
+/** Like `exchangeUntil`, but blames trailing entries if the follower catches up without a snapshot that it should need. */
+const exchangeUntilChunk: typeof exchangeUntil = (c, [leader, peer], description, isWanted) => {
+  // A leader may keep one trailing entry, so a follower that lacks only that entry proves nothing.
+  let needsSnapshot = lastIndexOf(c, peer) + 1 < snapshotIndexOf(c, leader)
+  return exchangeUntil(c, [leader, peer], description, (envelope) => {
+    if (isChunk(envelope)) needsSnapshot = false
+    assume(!(needsSnapshot && hasLogOf(c, peer, leader)), TRAILING_ENTRIES.sent)
+    return isWanted(envelope)
+  })
+}
+
 export const firstChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
-  exchangeUntil(
+  exchangeUntilChunk(
     c,
     [leader, peer],
     'multi-chunk snapshot',
@@ -59,7 +83,7 @@ export const firstChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) 
   )
 
 export const lastChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
-  exchangeUntil(c, [leader, peer], 'snapshot', isLastChunk)
+  exchangeUntilChunk(c, [leader, peer], 'snapshot', isLastChunk)
 
 /** Sends the leader's entire snapshot to `peer`. Returns the responses to the last chunk. */
 export const install = async (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
@@ -102,7 +126,7 @@ export const stallsAfterLosing = async (
     await compactPastFollower(c)
     // Only this entry shows that replication resumes. If it came after the loss, it could trigger the retry.
     await propose(c, 's1')
-    const chunk = await exchangeUntil(c, ['s1', 's3'], 'snapshot', isWanted)
+    const chunk = await exchangeUntilChunk(c, ['s1', 's3'], 'snapshot', isWanted)
     const message = await messageToLose(chunk)
     if (message !== undefined) lose(c, message)
     if (!(await catchesUpAfterLoss(c))) return true

@@ -121,3 +121,29 @@ test('the report of a shrunk run says that the symptom appeared before shrinking
   const { stdout } = await runTest(name, coreWith(name), '--fail-fast')
   t.true(stdout.includes(`\nBefore this run was shrunk, the gallery test ${name} observed`), stdout)
 })
+
+test('the report of a learner that campaigns says how an adapter can cause it', async (t) => {
+  const name = 'LearnerCampaigns'
+  const { core } = faultyCores.find(({ bug }) => bug === name) ?? {}
+  const faulty = basic({ ...core, options: ['SingleServerChanges'] })
+  const { code, stdout, files } = await runTest(name, faulty)
+  t.is(code, 1)
+  t.regex(stdout, /If the adapter starts elections directly, .* advance the server's clock/)
+  t.like(await fuzzOn(faulty, ['run.ndjson'], savedRun(files)), { code: 1 })
+  const correct = basic({ options: ['SingleServerChanges'] })
+  t.like(await fuzzOn(correct, ['run.ndjson'], savedRun(files)), { code: 0 })
+})
+
+test('the summary does not list a warning among the other symptoms', async (t) => {
+  const { core } = faultyCores.find(({ bug }) => bug === 'TwoVotesInOneTerm') ?? {}
+  const faulty = basic({
+    rules: {
+      ...core?.rules,
+      ...faultyCores.find(({ bug }) => bug === 'LearnerCampaigns')?.core.rules,
+    },
+    options: ['SingleServerChanges', 'ProgressReset'],
+  })
+  const { stdout } = await fuzzOn(faulty, ['--only', 'gallery', '--fail-fast', '--verbose'])
+  t.regex(stdout, /warning: .*\(ResponseFromBeforeRemovalCounts\)/)
+  t.regex(stdout, /^Other gallery tests that observed their symptom: LearnerCampaigns$/m)
+})
