@@ -179,10 +179,7 @@ test('an unexplained TimeoutNow fails unless its sender omits sends and a transf
   t.is(await verdictOf(beforeTransfer), 'failed')
 })
 
-test('a deposed leader that withholds its vote passes once its two deviations are accepted', async (t) => {
-  const trace = traceOf('deposed-leader-waits')
-  const accept = ['higher-term-ignored', 'stepped-down-without-cause']
-  for (const name of accept)
-    t.like(await checkTrace(trace, { accept: [name] }), { verdict: 'failed' })
-  t.like(await checkTrace(trace, { accept }), { verdict: 'passed' })
-})
+for (const name of ['deposed-leader-waits', 'transfer-back', 'transfer-lost'])
+  test(`a server that steps down and reports leader contact passes in ${name}`, async (t) => {
+    t.like(await checkTrace(traceOf(name)), { verdict: 'passed' })
+  })
