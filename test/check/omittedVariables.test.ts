@@ -270,3 +270,43 @@ test('a commitIndex is compared with the initial one, but not with one before a 
     ['commit-index-lowered at 4'],
   ])
 })
+
+test('the entries before a logTail are unchanged, so a follower cannot keep a conflicting one', async (t) => {
+  const leader = (id: string, currentTerm: number, peers: readonly string[]) => ({
+    currentTerm,
+    votedFor: id,
+    role: 'Leader',
+    nextIndex: Object.fromEntries(peers.map((j) => [j, 1])),
+    matchIndex: Object.fromEntries(peers.map((j) => [j, 0])),
+  })
+  const request = { ...append('s1', [0, 0], [entry(2), entry(2)]), source: 's2', term: 2 }
+  const failuresAfter = async (entries: number, from: number, complete = ['changes']) => {
+    const sent = { ...request, entries: request.entries.slice(0, entries) }
+    const run = await checkedRunOf([
+      {
+        format: 'raft-trace',
+        version: 1,
+        servers: ['s1', 's2', 's3'],
+        complete,
+        initial: {
+          s1: { ...leader('s1', 1, ['s2', 's3']), log: [] },
+          s2: { ...leader('s2', 2, ['s1', 's3']), log: request.entries },
+        },
+      },
+      { ...propose('s1'), state: { logTail: { from: 1, entries: [entry(1)] } } },
+      send(sent),
+      receive(sent, [accepted(sent, entries)], {
+        currentTerm: 2,
+        votedFor: null,
+        role: 'Follower',
+        logTail: { from, entries: sent.entries.slice(from - 1) },
+      }),
+    ])
+    return failuresOf(run).filter((name) => name.startsWith('Handle'))
+  }
+  for (const entries of [1, 2]) {
+    t.deepEqual(await failuresAfter(entries, 2), ['HandleAppendEntriesRequest.log-different at 4'])
+    t.deepEqual(await failuresAfter(entries, 1), [])
+    t.deepEqual(await failuresAfter(entries, 2, []), [])
+  }
+})

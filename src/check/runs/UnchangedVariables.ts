@@ -36,6 +36,8 @@ type LogEnd = Pick<ObservedState, 'lastLogIndex' | 'lastLogTerm'>
 interface LatestValues {
   variables: Record<string, unknown> & ObservedState
   logEnd: LogEnd
+  /** The first index of each term in the log, as far back as the latest `logTail` values reach. */
+  termStarts: { readonly index: number; readonly term: number | undefined }[]
 }
 
 /** Returns a server's values before its first line, for the variables that the run is known to log. */
@@ -46,6 +48,7 @@ const initialValues = (given: ObservedState | undefined, logged: LoggedFields): 
     ),
   ),
   logEnd: given === undefined && logged.lastLogIndex ? { lastLogIndex: 0 } : {},
+  termStarts: [],
 })
 
 const forget = (latest: LatestValues, isForgotten: (name: string) => boolean): void => {
@@ -97,6 +100,29 @@ const shownLogEnd = (state: ObservedState, snapshotIndex: number | undefined): L
   return lastLogIndex === undefined ? { lastLogTerm } : { lastLogIndex, lastLogTerm }
 }
 
+/**
+ * Records the terms that a line's `logTail` shows. Returns a follower's tail with the term of the unchanged entry
+ * before it, unless the tail continues that term. Without that entry, a follower that keeps a conflicting entry and
+ * appends the leader's later ones would conform, because the search would assume that it had replaced them all.
+ */
+const recordLogTail = (latest: LatestValues, line: TraceLine, header: TraceHeader) => {
+  const { log, logTail } = line.state ?? {}
+  const hasGap = (logTail?.from ?? 0) > (latest.logEnd.lastLogIndex ?? -1) + 1
+  if (log || hasGap || mayHideChanges(header, line) || namesOf(line).includes('Restart'))
+    latest.termStarts = []
+  if (logTail === undefined) return undefined
+  const { from, entries } = logTail
+  const starts = latest.termStarts
+  starts.length = starts.findLastIndex(({ index }) => index < from) + 1
+  const term = starts.at(-1)?.term
+  for (const [k, entry] of entries.entries())
+    if (entry.term !== starts.at(-1)?.term) starts.push({ index: from + k, term: entry.term })
+  const isAppend = receivedBy(line)?.type === 'AppendEntriesRequest'
+  return isAppend && term !== undefined && term !== entries[0]?.term
+    ? { from: from - 1, entries: [{ term }, ...entries] }
+    : undefined
+}
+
 /** The key under which a completed line keeps the state as it was logged. JSON leaves it out. */
 const AS_LOGGED = Symbol('as logged')
 
@@ -146,11 +172,14 @@ export const createLineCompleter = (
     const latest = servers.get(server)
     if (latest === undefined) return line
     forgetHiddenChanges(latest, line, header)
+    const longerTail = recordLogTail(latest, line, header)
     const logEnd = recordLogEnd(latest, state)
     const omitsVariable = recordVariables(latest, state)
-    if (!omitsVariable && (logEnd?.lastLogIndex ?? logEnd?.lastLogTerm) === undefined) return line
+    const omitsLogEnd = (logEnd?.lastLogIndex ?? logEnd?.lastLogTerm) !== undefined
+    if (!omitsVariable && !omitsLogEnd && longerTail === undefined) return line
     // Object.assign is used because adding properties to an object created by spreading is slow.
     const completed = Object.assign({}, latest.variables, logEnd, state)
+    if (longerTail !== undefined) Object.assign(completed, { logTail: longerTail })
     return Object.assign({}, line, { state: completed, [AS_LOGGED]: state })
   }
 }
