@@ -178,6 +178,7 @@ export const notesByKind = ({
   safety,
   undeclaredOption,
   assumedUnchanged = [],
+  secondRunAt,
   reorderedAt,
   tornLines,
   skipped,
@@ -186,6 +187,11 @@ export const notesByKind = ({
 }: ReportedRun): readonly (readonly string[])[] => {
   const { messagesBeforeTrace: before = 0, partialSteps = 0 } = conformance ?? {}
   return [
+    secondRunAt === undefined
+      ? []
+      : [
+          `${showLocation(secondRunAt)} repeats the header, and no Restart follows before the failure. If a second run begins at that line, give each run its own file.`,
+        ],
     undeclaredOption === undefined || safety.violations.length > 0
       ? []
       : [

@@ -6,6 +6,8 @@ import type { TraceHeader, TraceLine } from './RaftTrace.ts'
 export interface NumberedLine {
   readonly number: number
   readonly line: TraceLine
+  /** The number of a line that repeats the header between the previous event and this one. */
+  readonly repeatedHeader?: number
 }
 
 export interface OpenTrace {

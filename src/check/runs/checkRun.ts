@@ -32,6 +32,7 @@ import {
 import { omissionAt } from './Omissions.ts'
 import { searchInCausalOrder } from './OutOfOrder.ts'
 import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
+import { createRepeatedHeaders, failingLinesOf } from './RepeatedHeaders.ts'
 import { openRun, readInBatches, readInStep, type RunReader } from './RunReader.ts'
 import {
   createRunSearch,
@@ -85,6 +86,8 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly undeclaredOption?: OptionName | undefined
   /** The fields that make the first failing line fail, and that it omits as unchanged. */
   readonly assumedUnchanged?: readonly string[]
+  /** A repeated header that the failure follows without a restart, and that may begin a second run. */
+  readonly secondRunAt?: TraceLocation | undefined
   /** Incomplete last lines, which were ignored. */
   readonly tornLines: readonly TraceLocation[]
   /** The first line with an impossible value, such as a negative index. */
@@ -237,12 +240,15 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
   const { monitor, search } = checkers
   const { upTo = Infinity } = options
   const tracker = createProgressTracker(run.header)
+  const headers = createRepeatedHeaders()
   let events = 0
   let obstacle: Obstacle | undefined
-  const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number }) => {
+  const feedMonitor: Parameters<typeof openRun>[1] = (file, numbered) => {
+    const { line, number } = numbered
     const at = { file, line: number }
     monitor.add(line, at)
-    obstacle ??= obstacleIn(run.header, { line, number })
+    headers.add(file, numbered)
+    obstacle ??= obstacleIn(run.header, numbered)
     if (number <= upTo) tracker.add(line, at)
     options.onProgress?.(++events)
   }
@@ -264,7 +270,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
         ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
       )
     : ignored
-  return E.as(second, { safety, progress: tracker.result(), obstacle, ...ignored.right })
+  return E.as(second, { safety, progress: tracker.result(), obstacle, headers, ...ignored.right })
 }
 
 /** Returns the first error in a run's resolved header or in the options for that run. */
@@ -397,7 +403,7 @@ export const checkRun = async (
   const reporting = withViolationReport(run, options, violation)
   const monitored = await runCheckers(run, reporting, { monitor, search, waitForMore, isDecided })
   if (E.isLeft(monitored)) return monitored
-  const { safety, progress, tornLines, skipped } = monitored.right
+  const { safety, progress, tornLines, skipped, headers } = monitored.right
   if (safety.events === 0) return E.left(noEventsIn(run, monitored.right))
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
@@ -414,6 +420,7 @@ export const checkRun = async (
     skipped,
     ...reviewed,
     impossibleAt: monitor.firstImpossible(),
+    secondRunAt: headers.before(failingLinesOf(run, safety, reviewed?.conformance, policy)),
     verdict: verdictOf(safety, reviewed?.conformance, policy),
     witness: await readWitness(run, safety, policy),
     loggingMistake: await findLoggingMistake(run, safety, reviewed?.conformance, policy),
