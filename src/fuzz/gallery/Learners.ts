@@ -4,7 +4,7 @@
  * The tests of quorums use two voters and one learner. One voter and the learner are then enough for a faulty
  * server, whether it takes the size of its quorum from the voters or from all members.
  */
-import type { ServerId } from '../../raft/Scalars.ts'
+import type { Index, ServerId } from '../../raft/Scalars.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {
   abortRun,
@@ -32,22 +32,42 @@ import {
   isGrant,
   propose,
   replicate,
+  sendHeartbeat,
   timeOut,
 } from './Steps.ts'
 
-/** Aborts the run if leader s1 has made `j` a voter, as some leaders do once a learner has caught up. */
-const assumeNotPromoted = (c: GalleryCluster, j: ServerId): void => {
-  const configurations = [stateOf(c, 's1'), ...logTailOf(c, 's1')].map((it) => it.configuration)
+/**
+ * Aborts the run if leader s1 has made `j` a voter, as some leaders do once a learner has caught up. If s1 shows
+ * no configuration, any entry after the one at `index` that added the learner could be the promotion.
+ */
+const assumeNotPromoted = (c: GalleryCluster, j: ServerId, index: Index): void => {
+  const voters = [stateOf(c, 's1'), ...logTailOf(c, 's1')].flatMap(({ configuration }) => [
+    ...(configuration?.voters ?? []),
+    ...(configuration?.newVoters ?? []),
+  ])
   assume(
-    !configurations.some((it) => it?.voters?.includes(j) === true || it?.newVoters?.includes(j)),
-    `the test needs ${j} to remain a learner, but s1 made it a voter`,
+    voters.length > 0 ? !voters.includes(j) : lastIndexOf(c, 's1') === index,
+    `the test needs ${j} to remain a learner, but s1 may have made it a voter`,
   )
 }
 
 const startWithLearner = async (c: GalleryCluster): Promise<void> => {
-  await bootstrap(c)
+  const index = (await bootstrap(c)) + 1
   await addLearner(c, 's3')
-  assumeNotPromoted(c, 's3')
+  assumeNotPromoted(c, 's3', index)
+}
+
+/**
+ * Gives s4 the entry that adds it, but does not let s4 apply that entry. It also stays uncommitted, unless the
+ * leader sends a new server nothing before the commit.
+ */
+const sendUnappliedEntry = async (c: GalleryCluster): Promise<void> => {
+  if (!appliesLate(c)) await sendHeartbeat(c, 's1', 's4')
+  if (c.network.inFlight().some(({ message }) => message.dest === 's4'))
+    return void (await ackOfEntry(c, 's1', 's4', lastIndexOf(c, 's1')))
+  c.slow.add('s4')
+  await replicate(c, 's1', 's2', 's3', 's4')
+  c.slow.delete('s4')
 }
 
 /** Lets s2 ask learner s3 for its vote or pre-vote, and delivers the response if s3 grants it. */
@@ -70,9 +90,7 @@ const askLearner = async (c: GalleryCluster): Promise<'not asked' | 'denied' | '
 const learnerCampaigns = async (c: GalleryCluster): Promise<boolean> => {
   if (c.latest.get('s4')?.timers?.includes('election') === false) return false
   await fireElectionTimer(c, 's4')
-  if (stateField(c, 's4', 'role') === 'Follower') return false
-  assumeNotPromoted(c, 's4')
-  return true
+  return stateField(c, 's4', 'role') !== 'Follower'
 }
 
 export const learnerBugs: readonly GalleryBug[] = [
@@ -93,8 +111,9 @@ export const learnerBugs: readonly GalleryBug[] = [
         'the test needs s1 to wait for an acknowledgment, but s1 committed an entry alone',
       )
       await mustDeliver(c, await ackOfEntry(c, 's1', 's3', index))
-      // Some leaders count the replicas only when a voter responds.
+      // Some leaders count the replicas only when a voter responds, or only on a heartbeat.
       if (commitIndexOf(c, 's1') < index) await mustDeliver(c, earlier)
+      if (commitIndexOf(c, 's1') < index) await sendHeartbeat(c, 's1', 's3')
       return commitIndexOf(c, 's1') >= index
     },
   },
@@ -105,7 +124,7 @@ export const learnerBugs: readonly GalleryBug[] = [
     seenIn: 'textbook',
     symptom: 'a server wins an election or a pre-vote with the vote of a learner',
     advice:
-      'If your Raft never asks a learner, its adapter must refuse RequestVote and RequestPreVote for one.',
+      'If the adapter sends vote requests only when asked, it must refuse to send one that your Raft would not.',
     ...anyChange,
     voters: 2,
     run: async (c) => {
@@ -136,16 +155,14 @@ export const learnerBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrap(c)
       await appendLearner(c, 's4')
+      const index = lastIndexOf(c, 's1')
       // A voter may campaign until its removal is committed. A server that implements this as "until the
       // latest configuration is committed" also lets a learner campaign.
-      if (appliesLate(c)) {
-        // The leader sends s4 nothing before the commit, so the closest state is an unapplied entry.
-        c.slow.add('s4')
-        await replicate(c, 's1', 's2', 's3', 's4')
-        c.slow.delete('s4')
-      } else await ackOfEntry(c, 's1', 's4', lastIndexOf(c, 's1'))
+      await sendUnappliedEntry(c)
+      assumeNotPromoted(c, 's4', index)
       if (await learnerCampaigns(c)) return true
       await replicate(c, 's1', 's2', 's3', 's4')
+      assumeNotPromoted(c, 's4', index)
       return learnerCampaigns(c)
     },
   },

@@ -2,19 +2,20 @@
 import test from 'ava'
 import { type FaultyCore, faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import { commitsIf, countingLearners } from '../../../scripts/mutants/Membership.ts'
-import { mapMessages, mapStep } from '../../../scripts/mutants/Patch.ts'
+import { mapMessages, mapStep, onlyIf } from '../../../scripts/mutants/Patch.ts'
 import type { GallerySubject } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { AdvanceCommitIndex } from '../../../src/raft/Commitment.ts'
 import { membersOf } from '../../../src/raft/Configuration.ts'
 import type { Constants, OptionName } from '../../../src/raft/Constants.ts'
 import { beginElection, Timeout } from '../../../src/raft/LeaderElection.ts'
 import { latestConfigurationIndex } from '../../../src/raft/Log.ts'
-import { HandleAppendEntriesResponse } from '../../../src/raft/LogReplication.ts'
+import { AppendEntries, HandleAppendEntriesResponse } from '../../../src/raft/LogReplication.ts'
 import { BecomeCandidate, BecomePreCandidate, RequestPreVote } from '../../../src/raft/PreVote.ts'
 import type { NoParameters, Rule } from '../../../src/raft/Rule.ts'
 import type { Server } from '../../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
 import type { AdapterTimer } from '../../../src/trace/Adapter.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { CoreAdapterOptions } from '../coreAdapter.ts'
 import { coreSubject, outcomesFor } from './coreSubject.ts'
 
@@ -144,6 +145,55 @@ test('a leader that promotes its learners by itself is not tested', async (t) =>
     const { begin, ask } = coreSubject()
     const promoting: GallerySubject['ask'] = (input) =>
       ask(input.action === 'AddLearner' ? { ...input, action: 'AddServer' } : input)
-    t.regex(String(await outcomesFor({ begin, ask: promoting }, bug)), /s1 made it a voter$/, bug)
+    t.regex(
+      String(await outcomesFor({ begin, ask: promoting }, bug)),
+      /s1 may have made it a voter$/,
+      bug,
+    )
   }
+})
+
+test('without configurations, a further entry counts as a possible promotion', async (t) => {
+  const show = ({
+    role,
+    currentTerm,
+    commitIndex,
+    log,
+  }: Required<Pick<ObservedState, 'log'>> & ObservedState) => ({
+    role,
+    currentTerm,
+    commitIndex,
+    log: log.map(({ term }) => ({ term })),
+  })
+  const { begin, ask } = coreSubject({ show }, ['JointConsensus'])
+  const promoting: GallerySubject['ask'] = (input) =>
+    ask(
+      input.action === 'AddLearner'
+        ? { ...input, action: 'ChangeConfiguration', args: { newVoters: ['s1', 's2', 's3'] } }
+        : input,
+    )
+  t.regex(String(await outcomesFor({ begin, ask: promoting }, COMMIT)), /may have made it a voter$/)
+  t.deepEqual(await outcomesFor(coreSubject({ ...faultOf(COMMIT), show }), COMMIT), ['affected'])
+})
+
+test('a learner is tested even if its leader sends it nothing before the commit', async (t) => {
+  const lazy = onlyIf(AppendEntries, (s, { j }) =>
+    membersOf(configurationUpTo(s, s.commitIndex)).includes(j),
+  )
+  const outcomesWith = ({ rules }: FaultyCore) =>
+    outcomesFor(coreSubject({ rules: { ...rules, AppendEntries: lazy } }), CAMPAIGNS)
+  t.deepEqual(await outcomesWith(faultOf(CAMPAIGNS)), ['affected'])
+  t.deepEqual(await outcomesWith({}), ['not affected'])
+})
+
+test('a leader that counts learners only on a heartbeat is affected', async (t) => {
+  const { begin, ask } = coreSubject(faultOf(COMMIT))
+  let commitIndex = 0
+  const ticking: GallerySubject['ask'] = async (input) => {
+    const response = await ask(input)
+    if (input.server !== 's1' || !('state' in response)) return response
+    if (input.action === 'AppendEntries') commitIndex = response.state.commitIndex ?? 0
+    return { ...response, state: { ...response.state, commitIndex } }
+  }
+  t.deepEqual(await outcomesFor({ begin, ask: ticking }, COMMIT), ['affected'])
 })
