@@ -3,12 +3,14 @@ import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
 import { commitOn, dropMessages, elect, propose } from '../../src/fuzz/crashes/Steering.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
-import { TakeSnapshot } from '../../src/raft/Compaction.ts'
+import { InstallSnapshot, TakeSnapshot } from '../../src/raft/Compaction.ts'
 import { AppendEntries } from '../../src/raft/LogReplication.ts'
 import type { Server } from '../../src/raft/Server.ts'
+import { faultyCores } from '../../scripts/mutants/faultyCores.ts'
 import { withAlteredState } from '../../scripts/mutants/Patch.ts'
 import { fuzzOn, type Responder, traceOf } from '../cli/fuzz/fuzzOn.ts'
 import { coreAdapter } from './coreAdapter.ts'
+import { coreSubject, outcomesFor } from './gallery/coreSubject.ts'
 import { replayOf, runOn, scriptOf } from './Runs.ts'
 
 const OPTIONS = ['Compaction'] as const
@@ -29,6 +31,22 @@ const keepingEntries = (onInstallSnapshot: 'refuses' | 'sends them') => {
     AppendEntries: sendEntries,
     InstallSnapshot: onInstallSnapshot === 'refuses' ? () => none : sendEntries,
   })
+}
+
+/** Returns the rules of a leader that sends entries instead of its snapshot if a follower lacks only the last of them. */
+const keepingOneEntry = (): Rules => {
+  let kept: Partial<Server> = {}
+  const sendEntries = withAlteredState(AppendEntries, (s) => ({ ...s, ...kept }), storageOf)
+  return {
+    TakeSnapshot: (constants, s, parameters) => {
+      kept = storageOf(s)
+      return TakeSnapshot(constants, s, parameters)
+    },
+    InstallSnapshot: (constants, s, { j, n }) =>
+      s.role._tag === 'Leader' && s.role.nextIndex[j] === s.snapshot.lastIncludedIndex
+        ? sendEntries(constants, s, { j, n: 2 })
+        : InstallSnapshot(constants, s, { j, n }),
+  }
 }
 
 /** Has s1 take a snapshot of an entry that s3 lacks, and then bring s3 up to date. */
@@ -81,8 +99,19 @@ test('the report says what to change if trailing entries keep a snapshot test fr
   })
   t.truthy(await adviceFor(keepingEntries('sends them')))
   t.truthy(await adviceFor(reportingStartOfLog))
-  // In this test, the follower lacks only one entry, which the leader may keep.
-  t.falsy(await adviceFor(keepingEntries('sends them'), 'StaleSnapshotInstalled'))
+  const keepingOne = coreAdapter({ grain: 'step', rules: keepingOneEntry() })
+  t.falsy(await adviceFor(keepingOne, 'StaleSnapshotInstalled'))
   t.falsy(await adviceFor(sendingOnRequest({})))
   t.falsy(await adviceFor(sendingOnRequest({ InstallSnapshot: () => none })))
+})
+
+test('the tests that overtake a snapshot also run with one trailing entry', async (t) => {
+  for (const bug of ['InstallDropsMatchingSuffix', 'StaleSnapshotInstalled']) {
+    const { rules = {} } = faultyCores.find((each) => each.bug === bug)?.core ?? {}
+    t.deepEqual(
+      await outcomesFor(coreSubject({ rules: { ...rules, ...keepingOneEntry() } }), bug),
+      ['affected'],
+    )
+    t.deepEqual(await outcomesFor(coreSubject({ rules: keepingOneEntry() }), bug), ['not affected'])
+  }
 })

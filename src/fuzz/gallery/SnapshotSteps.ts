@@ -64,7 +64,12 @@ export const compactPastFollower = async (c: GalleryCluster, server = 's1'): Pro
 }
 
 /** Like `exchangeUntil`, but blames trailing entries if the follower catches up without a snapshot that it should need. */
-const exchangeUntilChunk: typeof exchangeUntil = (c, [leader, peer], description, isWanted) => {
+export const exchangeUntilChunk: typeof exchangeUntil = (
+  c,
+  [leader, peer],
+  description,
+  isWanted,
+) => {
   // A leader may keep one trailing entry, so a follower that lacks only that entry proves nothing.
   let needsSnapshot = lastIndexOf(c, peer) + 1 < snapshotIndexOf(c, leader)
   return exchangeUntil(c, [leader, peer], description, (envelope) => {
