@@ -310,3 +310,18 @@ test('the entries before a logTail are unchanged, so a follower cannot keep a co
     t.deepEqual(await failuresAfter(entries, 2, []), [])
   }
 })
+
+test('a logTail gains no entry whose term another line may have changed', (t) => {
+  const tail = (from: number, term: number) => ({ logTail: { from, entries: [entry(term)] } })
+  const startOfTailAfter = (...lines: TraceLines) =>
+    readBySearch(HEADER, [
+      act('s1', 'ClientRequest', tail(1, 1)),
+      ...lines,
+      receive(append('s1', [1, 1]), [], tail(2, 3)),
+    ])?.logTail?.from
+  t.is(startOfTailAfter(), 1)
+  t.is(startOfTailAfter(act('s1', 'Timeout', { lastLogIndex: 1, lastLogTerm: 1 })), 1)
+  t.is(startOfTailAfter({ server: 's1', state: { lastLogIndex: 1, lastLogTerm: 2 } }), 2)
+  t.is(startOfTailAfter({ server: 's1', state: { log: [entry(2)] } }), 2)
+  t.is(startOfTailAfter(RESTART), 2)
+})

@@ -100,15 +100,25 @@ const shownLogEnd = (state: ObservedState, snapshotIndex: number | undefined): L
   return lastLogIndex === undefined ? { lastLogTerm } : { lastLogIndex, lastLogTerm }
 }
 
+/** Returns true if a line may change entries that its `logTail` does not show, given the previous end of the log. */
+const skipsEntries = (end: LogEnd, { state = {} }: TraceLine): boolean => {
+  if (state.logTail !== undefined) return state.logTail.from > (end.lastLogIndex ?? -1) + 1
+  const { lastLogIndex = end.lastLogIndex, lastLogTerm = end.lastLogTerm } = shownLogEnd(state, 0)
+  return lastLogIndex !== end.lastLogIndex || lastLogTerm !== end.lastLogTerm
+}
+
 /**
  * Records the terms that a line's `logTail` shows. Returns a follower's tail with the term of the unchanged entry
  * before it, unless the tail continues that term. Without that entry, a follower that keeps a conflicting entry and
  * appends the leader's later ones would conform, because the search would assume that it had replaced them all.
  */
 const recordLogTail = (latest: LatestValues, line: TraceLine, header: TraceHeader) => {
-  const { log, logTail } = line.state ?? {}
-  const hasGap = (logTail?.from ?? 0) > (latest.logEnd.lastLogIndex ?? -1) + 1
-  if (log || hasGap || mayHideChanges(header, line) || namesOf(line).includes('Restart'))
+  const { logTail } = line.state ?? {}
+  if (
+    skipsEntries(latest.logEnd, line) ||
+    mayHideChanges(header, line) ||
+    namesOf(line).includes('Restart')
+  )
     latest.termStarts = []
   if (logTail === undefined) return undefined
   const { from, entries } = logTail
