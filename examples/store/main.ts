@@ -4,8 +4,8 @@ import { readConfig } from './Config.ts'
 import { exitOnErrors, serve } from './serve.ts'
 
 exitOnErrors()
-const [command, file, ...extra] = process.argv.slice(2)
-if ((command !== 'init' && command !== 'start') || file === undefined || extra.length > 0)
+const [command, file = '', ...extra] = process.argv.slice(2)
+if ((command !== 'init' && command !== 'start') || file === '' || extra.length > 0)
   throw new Error(
     'expected "init CONFIG" to create the data directory of a new server, or "start CONFIG" to run it',
   )

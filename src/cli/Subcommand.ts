@@ -80,12 +80,26 @@ export const probability = (text: string): number => {
 }
 
 /**
+ * Parses an argument or an option value as a path. Throws `InvalidArgumentError` if it is empty, as an unset
+ * shell variable is.
+ */
+export const inputPath = (text: string): string => {
+  if (text === '') throw new InvalidArgumentError('Expected a path.')
+  return text
+}
+
+/** Collects the paths of a variadic argument or a repeated option. */
+export const inputPaths = (text: string, previous: readonly string[] = []): string[] => [
+  ...previous,
+  inputPath(text),
+]
+
+/**
  * Parses an option value as a path to write to. Throws `InvalidArgumentError` if it is empty or
  * starts with a dash. Otherwise, `--junit --strict` would write a file named "--strict".
  */
 export const outputPath = (text: string): string => {
-  if (text === '') throw new InvalidArgumentError('Expected a path.')
-  if (text.startsWith('-'))
+  if (inputPath(text).startsWith('-'))
     throw new InvalidArgumentError(`Expected a path. If you mean this name, write ./${text}`)
   return text
 }
@@ -103,12 +117,6 @@ export const rate = (text: string): number => {
     throw new InvalidArgumentError(`Expected 0, or a number from ${MIN_RATE} to ${MAX_RATE}.`)
   return value
 }
-
-/** Collects the values of an option that may be given more than once. */
-export const repeated = (value: string, previous: readonly string[] | undefined): string[] => [
-  ...(previous ?? []),
-  value,
-]
 
 /** Prints one JSON document to standard output. */
 export const printJson = (io: Io, document: unknown): Promise<void> =>

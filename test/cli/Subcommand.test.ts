@@ -4,8 +4,8 @@ import {
   integer,
   probability,
   rate,
+  inputPaths,
   reportProblem,
-  repeated,
   subcommand,
 } from '../../src/cli/Subcommand.ts'
 import { memoryIo } from './memoryIo.ts'
@@ -42,8 +42,8 @@ for (const text of ['', '-1', '0.0009', '1001', 'often', '1e2'])
     t.throws(() => rate(text), { message: 'Expected 0, or a number from 0.001 to 1000.' })
   })
 
-test('a repeated option collects its values in order', (t) => {
-  t.deepEqual(repeated('b', repeated('a', undefined)), ['a', 'b'])
+test('a repeated option collects its paths in order', (t) => {
+  t.deepEqual(inputPaths('b', inputPaths('a')), ['a', 'b'])
 })
 
 test('the help of a subcommand lists its exit codes and examples', (t) => {

@@ -134,3 +134,28 @@ for (const command of [
       t.is(memory.files.size, 0)
     }
   })
+
+for (const command of [
+  'init',
+  'check',
+  'check run.ndjson',
+  'progress',
+  'conform',
+  'fuzz --adapter raft',
+  'explore',
+  'explore Model.cfg --spec',
+  'explore Model.cfg --library',
+])
+  test(`${command} rejects an empty path`, async (t) => {
+    const memory = memoryIo({})
+    t.is(await main([...command.split(' '), ''], memory.io), 2)
+    t.regex(memory.stderr(), /Expected a path/)
+  })
+
+test('fuzz rejects an empty adapter command', async (t) => {
+  for (const value of ['', ' ']) {
+    const memory = memoryIo({})
+    t.is(await main(['fuzz', '--adapter', value], memory.io), 2)
+    t.regex(memory.stderr(), /Expected a command/)
+  }
+})

@@ -11,7 +11,14 @@ import { outcomeOf, showPlace } from '../../report/TraceOutcome.ts'
 import { EXIT_FAILED, EXIT_INCONCLUSIVE, EXIT_OK, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { acceptOption, requireOption, waiveOption } from '../raftOptions.ts'
-import { integer, outputPath, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
+import {
+  inputPaths,
+  integer,
+  outputPath,
+  reportProblem,
+  subcommand,
+  type Subcommand,
+} from '../Subcommand.ts'
 import { runsArgument } from '../TraceFiles.ts'
 import { checkEach, type CheckFilesOptions, emptyRunNames } from './checkEach.ts'
 import { htmlOption, junitOption, type ReportOptions, writeReports } from './CheckReports.ts'
@@ -123,7 +130,7 @@ The report options can be combined.`,
 
 export const checkCommand: Subcommand = (io, finish) =>
   subcommand(presentation)
-    .argument('<traces...>', runsArgument)
+    .argument('<traces...>', runsArgument, inputPaths)
     .optionsGroup('Verdict options:')
     .addOption(safetyOnlyOption())
     .option('--strict', 'fail on benign deviations too, unless they are accepted')

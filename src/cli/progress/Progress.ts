@@ -11,7 +11,13 @@ import { showEmptyRun } from '../../report/TraceOutcome.ts'
 import { checkEach, emptyRunNames, type RunOutcome } from '../check/checkEach.ts'
 import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
-import { integer, subcommand, type CommonOptions, type Subcommand } from '../Subcommand.ts'
+import {
+  inputPaths,
+  integer,
+  subcommand,
+  type CommonOptions,
+  type Subcommand,
+} from '../Subcommand.ts'
 import { runsArgument } from '../TraceFiles.ts'
 
 interface ProgressOptions extends CommonOptions {
@@ -134,7 +140,7 @@ partitioned after it loses four heartbeats or vote requests in a row.`,
 
 export const progressCommand: Subcommand = (io, finish) =>
   subcommand(presentation)
-    .argument('<traces...>', runsArgument)
+    .argument('<traces...>', runsArgument, inputPaths)
     .addOption(new Option('--line <n>', 'report the state after line n').argParser(integer(2)))
     .action(async (traces: readonly string[], options: ProgressOptions) => {
       finish(await runProgress(traces, options, io))
