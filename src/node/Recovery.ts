@@ -4,11 +4,10 @@
  */
 import { randomUUID } from 'node:crypto'
 import fs from 'node:fs'
-import { dirname } from 'node:path'
 import * as t from 'io-ts'
 import { type Configuration, stable } from '../raft/Configuration.ts'
 import { damageError, lockJournal, readJournal, releaseLock, storedIdentity } from './Journal.ts'
-import { syncPath, writeJournal } from './JournalWriter.ts'
+import { copyJournal, writeJournal } from './JournalWriter.ts'
 import type { ServerIdentity } from './Storage.ts'
 
 /** The result of a recovery. */
@@ -40,9 +39,7 @@ const rewrite = (
     const old = readJournal(path)
     const { identity, changes } = edit(old, path)
     const backup = `${path}.backup-${randomUUID()}`
-    fs.copyFileSync(path, backup)
-    syncPath(backup)
-    syncPath(dirname(backup))
+    copyJournal(path, backup)
     writeJournal(path, identity, changes)
     return { backup, discardedBytes: fs.statSync(backup).size - old.length }
   } finally {

@@ -29,7 +29,10 @@ export interface TransportListener {
 export interface Transport {
   /** Returns the reason that the transport cannot address a server with this id, if there is one. */
   readonly findIdProblem: (id: ServerId) => string | undefined
-  /** Starts receiving. The runtime calls this function once, before it sends any message. */
+  /**
+   * Starts receiving. The runtime calls this function once per start, before it sends any message. If it
+   * rejects, it must release whatever it has acquired, because the runtime does not call `close`.
+   */
   readonly listen: (listener: TransportListener) => Promise<void>
   /** Sends a message to `message.dest` on a best-effort basis, without blocking or throwing. */
   readonly send: (message: Message) => void

@@ -173,7 +173,6 @@ test('a bad line closes its connection, and the server keeps running', async (t)
     [line(null), /the first line has no protocol version$/],
     [line({ protocolVersion: 2 }), /uses protocol version 2, but this server uses version 1\. Run/],
     [line({ protocolVersion: 1 }), /the first line is not the identity of a server$/],
-    [Buffer.from(line({ ...hello, cluster: '\xff' }), 'latin1'), /a line is not JSON in UTF-8$/],
     ['x'.repeat(70_000), /a line is too long$/],
     [line({ ...hello, cluster: 'other' }), /belongs to the cluster "other"$/],
     [
@@ -193,6 +192,14 @@ test('a bad line closes its connection, and the server keeps running', async (t)
     t.regex(warnings.pop() ?? '', warning)
   }
   t.is((await node.status()).term, 0)
+})
+
+test('a line that is not UTF-8 closes its connection', async (t) => {
+  const { hello, connect, warnings } = await startWithPeer(t)
+  const socket = connect()
+  socket.write(line({ ...hello, cluster: '\xff' }), 'latin1')
+  await closing(socket)
+  t.regex(warnings.pop() ?? '', /a line is not JSON in UTF-8$/)
 })
 
 test('a server reads a message in pieces, responds after its identity, and reconnects', async (t) => {

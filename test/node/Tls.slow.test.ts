@@ -36,7 +36,13 @@ const setUp = (t: ExecutionContext) => {
       t.teardown(transport.close)
       return { id, port, transport, events, redirect }
     })
-  return { certify, listen }
+  /** Returns a certificate that expired a day ago. */
+  const expired = (name: string) => {
+    const tls = certify(name, '')
+    const command = `x509 -in ${name}.pem -CA ca.pem -CAkey ca.key -days -1`
+    return { ...tls, cert: execFileSync('openssl', command.split(' '), { cwd, encoding: 'utf8' }) }
+  }
+  return { certify, expired, listen }
 }
 
 test('with TLS, each end needs a signed certificate for the name in its id', async (t) => {
@@ -46,7 +52,7 @@ test('with TLS, each end needs a signed certificate for the name in its id', asy
   for (const [sender, recipient, expected] of [
     [s2, s1, /^message from s2@/],
     [s1, s1, /common name does not match s2@/],
-    [certify('s2', ''), s1, handshake],
+    [certify('s2', ''), s1, /^rejected a certificate from 127.0.0.1: DEPTH_ZERO_SELF_SIGNED_CERT$/],
     [undefined, s1, handshake],
     [s2, s2, handshake],
   ] as const) {
@@ -76,10 +82,29 @@ test.serial(
         from.transport.send(voteRequest({ source: from.id, dest: to.id }))
         return to.events[0]
       })
-      t.regex(event, /^a TLS handshake failed/)
+      t.regex(event, /^(a TLS handshake failed|rejected a certificate)/)
     }
   },
 )
+
+test('a rejected certificate is reported with its peer and the reason, whichever end dials', async (t) => {
+  const { certify, expired, listen } = setUp(t)
+  const [s1, s2] = [await listen('s1', certify('s1')), await listen('s2', expired('s2'))]
+  const warningFor = (from: typeof s1, to: typeof s1, pattern: RegExp) =>
+    eventually(() => {
+      from.transport.send(voteRequest({ source: from.id, dest: to.id }))
+      return s1.events.find((event) => pattern.test(event))
+    })
+  t.is(await warningFor(s2, s1, /./), 'rejected a certificate from 127.0.0.1: CERT_HAS_EXPIRED')
+  t.is(
+    await warningFor(s1, s2, /s2@/),
+    `rejected the certificate of ${s2.id}: certificate has expired`,
+  )
+})
+
+test('an invalid key is rejected before the server starts', (t) => {
+  t.throws(() => tcpTransport({ tls: { ...setUp(t).certify('s1'), key: 'not a key' } }))
+})
 
 test('an empty CA is rejected', (t) => {
   const tls = { ...setUp(t).certify('s1'), ca: '' }

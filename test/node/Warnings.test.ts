@@ -14,3 +14,14 @@ test('warnings are limited in rate and length, and are not repeated', (t) => {
   warn('x'.repeat(5000))
   t.deepEqual(reported.slice(61), ['x'.repeat(2000)])
 })
+
+test('warnings that alternate are reported once per minute', (t) => {
+  const reported: string[] = []
+  let nowMs = 0
+  const warn = limitWarnings(
+    (text) => reported.push(text),
+    () => nowMs,
+  )
+  for (; nowMs < 120_000; nowMs += 100) for (const text of ['a', 'b']) warn(text)
+  t.deepEqual(reported, ['a', 'b', 'a', 'b'])
+})

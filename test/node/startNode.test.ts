@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
@@ -298,4 +299,33 @@ test('invalid settings or stored changes fail the start', async (t) => {
     ],
   ] as const)
     await t.throwsAsync(start(t, settings), { message })
+})
+
+test('a numeric setting must be a number', async (t) => {
+  for (const name of ['electionTimeoutMs', 'snapshotEvery', 'maxLogBytes', 'maxBytesInFlight'])
+    for (const value of ['500', 500n, [500], true, null])
+      await t.throwsAsync(start(t, { [name]: value }), {
+        message: new RegExp(`^${name} is .*; expected a number$`),
+      })
+})
+
+test('an empty path is not a data directory', async (t) => {
+  await t.throwsAsync(start(t, { storage: '' }), { message: /Expected a path/ })
+})
+
+test('a server survives a warn function that throws or rejects', async (t) => {
+  for (const fail of [() => assert.fail('full'), () => Promise.reject(new Error('full'))]) {
+    const warn = mock.fn<() => unknown>(fail)
+    const { node, receive, sent } = await startFollower(t, { warn })
+    for (const term of [1, 2])
+      receive(appendRequest({ term, entries: [{ term, value: '1' }], leaderCommit: 1 }))
+    receive(voteRequest())
+    await eventually(
+      async () =>
+        sent.some(({ type }) => type === 'RequestVoteResponse') ||
+        (await node.status()).role === 'Stopped',
+    )
+    t.like(await node.status(), { role: 'Follower' })
+    t.is(warn.mock.callCount(), 1)
+  }
 })
