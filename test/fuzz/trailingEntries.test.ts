@@ -3,11 +3,12 @@ import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
 import { commitOn, dropMessages, elect, propose } from '../../src/fuzz/crashes/Steering.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
+import { AdvanceCommitIndex } from '../../src/raft/Commitment.ts'
 import { InstallSnapshot, TakeSnapshot } from '../../src/raft/Compaction.ts'
 import { AppendEntries } from '../../src/raft/LogReplication.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import { faultyCores } from '../../scripts/mutants/faultyCores.ts'
-import { withAlteredState } from '../../scripts/mutants/Patch.ts'
+import { onlyIf, withAlteredState } from '../../scripts/mutants/Patch.ts'
 import { fuzzOn, type Responder, traceOf } from '../cli/fuzz/fuzzOn.ts'
 import { coreAdapter } from './coreAdapter.ts'
 import { coreSubject, outcomesFor } from './gallery/coreSubject.ts'
@@ -114,4 +115,10 @@ test('the tests that overtake a snapshot also run with one trailing entry', asyn
     )
     t.deepEqual(await outcomesFor(coreSubject({ rules: keepingOneEntry() }), bug), ['not affected'])
   }
+})
+
+test('a leader that commits late is not taken for one that keeps a trailing entry', async (t) => {
+  const rules = { AdvanceCommitIndex: onlyIf(AdvanceCommitIndex, (s) => s.log.length !== 3) }
+  const outcomes = await outcomesFor(coreSubject({ rules }), 'InstallDropsMatchingSuffix')
+  t.regex(String(outcomes), /^the test needs s1 to commit an entry as soon as/)
 })

@@ -57,14 +57,19 @@ const startWithLearner = async (c: GalleryCluster): Promise<void> => {
   assumeNotPromoted(c, 's3', index)
 }
 
+/** The number of heartbeats that a leader gets to contact a new server. Many more could make it fail its quorum check. */
+const CONTACT_HEARTBEATS = 3
+
 /**
  * Gives s4 the entry that adds it, but does not let s4 apply that entry. It also stays uncommitted, unless the
  * leader sends a new server nothing before the commit.
  */
 const sendUnappliedEntry = async (c: GalleryCluster): Promise<void> => {
-  if (!appliesLate(c)) await sendHeartbeat(c, 's1', 's4')
-  if (c.network.inFlight().some(({ message }) => message.dest === 's4'))
-    return void (await ackOfEntry(c, 's1', 's4', lastIndexOf(c, 's1')))
+  for (let k = 0; k < CONTACT_HEARTBEATS && !appliesLate(c); k++) {
+    await sendHeartbeat(c, 's1', 's4')
+    if (c.network.inFlight().some(({ message }) => message.dest === 's4'))
+      return void (await ackOfEntry(c, 's1', 's4', lastIndexOf(c, 's1')))
+  }
   c.slow.add('s4')
   await replicate(c, 's1', 's2', 's3', 's4')
   c.slow.delete('s4')

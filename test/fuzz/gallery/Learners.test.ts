@@ -197,3 +197,10 @@ test('a leader that counts learners only on a heartbeat is affected', async (t) 
   }
   t.deepEqual(await outcomesFor({ begin, ask: ticking }, COMMIT), ['affected'])
 })
+
+test('a leader may need a second heartbeat to contact a new learner', async (t) => {
+  let requests = 0
+  const omits: FaultyCore['omits'] = ({ dest }) => dest === 's4' && ++requests <= 2
+  const subject = coreSubject({ ...campaigningIf((s) => !isApplied(s)), omits, waitsFor: [] })
+  t.deepEqual(await outcomesFor(subject, CAMPAIGNS), ['affected'])
+})
