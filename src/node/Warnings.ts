@@ -7,15 +7,38 @@ type Warn = (warning: string) => void
 const MAX_PER_MINUTE = 60
 const MAX_LENGTH = 2000
 
+/** The lines that wait for a slow pipe. All servers share them, as they share standard error. */
+const unwritten: Buffer[] = []
+const MAX_UNWRITTEN = 2 * MAX_PER_MINUTE
+const RETRY_MS = 10
+
+/** Returns the number of bytes of a line that were written, or that are lost because of an error. */
+const tryWriting = (line: Buffer): number => {
+  // Wait for the application's queued output, or the warning could split one of its lines. Creating the stream
+  // also makes a pipe nonblocking, so that a full one cannot hang the server.
+  if (process.stderr.writableLength > 0) return 0
+  try {
+    return fs.writeSync(2, line)
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EAGAIN' ? 0 : line.length
+  }
+}
+
+const flush = (): void => {
+  for (let line; (line = unwritten.shift()) !== undefined;) {
+    const rest = line.subarray(tryWriting(line))
+    if (rest.length === 0) continue
+    unwritten.unshift(rest)
+    return void setTimeout(flush, RETRY_MS).unref()
+  }
+}
+
 /**
- * Writes a line to standard error, or throws. A failed write to `process.stderr` would instead emit an error that
- * ends the process, and a listener for it would also hide the failures of the application's own writes.
+ * Writes a line to standard error if it can. It bypasses `process.stderr`, where a failed write emits an error
+ * that ends the process. A listener for that error would also hide the failures of the application's own writes.
  */
 export const writeToStderr = (line: string): void => {
-  // Creating process.stderr makes a pipe nonblocking, so that a full one fails the write instead of hanging the
-  // server. In a worker thread, that stream has no descriptor.
-  const { fd = 2 }: { readonly fd?: number } = process.stderr
-  fs.writeSync(fd, `${line}\n`)
+  if (unwritten.length < MAX_UNWRITTEN && unwritten.push(Buffer.from(`${line}\n`)) === 1) flush()
 }
 
 /** Returns a function that drops a warning if `warn` throws or rejects. */
@@ -24,25 +47,32 @@ export const ignoringFailures =
   (warning) =>
     void new Promise((resolve) => resolve(warn(warning))).catch(constVoid)
 
-/**
- * Returns a function that reports a warning, unless it repeats the previous one or another from the same
- * minute, or there are too many.
- */
-export const limitWarnings = (warn: Warn, nowMs = () => performance.now()): Warn => {
-  let previous = ''
-  const recent = new Set<string>()
-  let resetAtMs = -Infinity
-  return (given) => {
-    const warning = given.slice(0, MAX_LENGTH)
-    if (warning === previous) return
-    if (nowMs() >= resetAtMs) {
-      recent.clear()
-      resetAtMs = nowMs() + 60_000
+const limit =
+  (dropsRecent: boolean) =>
+  (warn: Warn, nowMs = () => performance.now()): Warn => {
+    let previous = ''
+    let recent: string[] = []
+    let resetAtMs = -Infinity
+    return (given) => {
+      const warning = given.slice(0, MAX_LENGTH)
+      if (warning === previous) return
+      if (nowMs() >= resetAtMs) {
+        recent = []
+        resetAtMs = nowMs() + 60_000
+      }
+      if (recent.length === MAX_PER_MINUTE || (dropsRecent && recent.includes(warning))) return
+      previous = warning
+      warn(warning)
+      if (recent.push(warning) === MAX_PER_MINUTE)
+        warn('too many warnings; dropping more for up to a minute')
     }
-    if (recent.size === MAX_PER_MINUTE || recent.has(warning)) return
-    previous = warning
-    recent.add(warning)
-    warn(warning)
-    if (recent.size === MAX_PER_MINUTE) warn('too many warnings; dropping more for up to a minute')
   }
-}
+
+/** Returns a function that reports a warning, unless it repeats the previous one or there are too many. */
+export const limitWarnings = limit(false)
+
+/**
+ * Like `limitWarnings`, but reports each warning at most once per minute. Rejected peers keep reconnecting, so
+ * their warnings alternate. Other warnings need their repeats, as when a disk hangs, recovers and hangs again.
+ */
+export const limitTransportWarnings = limit(true)

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { limitWarnings } from '../../src/node/Warnings.ts'
+import { limitTransportWarnings, limitWarnings } from '../../src/node/Warnings.ts'
 
 test('warnings are limited in rate and length, and are not repeated', (t) => {
   const reported: string[] = []
@@ -15,13 +15,17 @@ test('warnings are limited in rate and length, and are not repeated', (t) => {
   t.deepEqual(reported.slice(61), ['x'.repeat(2000)])
 })
 
-test('warnings that alternate are reported once per minute', (t) => {
-  const reported: string[] = []
-  let nowMs = 0
-  const warn = limitWarnings(
-    (text) => reported.push(text),
-    () => nowMs,
-  )
-  for (; nowMs < 120_000; nowMs += 100) for (const text of ['a', 'b']) warn(text)
-  t.deepEqual(reported, ['a', 'b', 'a', 'b'])
+test("only the transport's warnings are dropped if they alternate", (t) => {
+  const reportedBy = (limit: typeof limitWarnings): string => {
+    const reported: string[] = []
+    let nowMs = 0
+    const warn = limit(
+      (text) => reported.push(text),
+      () => nowMs,
+    )
+    for (; nowMs < 120_000; nowMs += 30_000) for (const text of ['a', 'b']) warn(text)
+    return reported.join('')
+  }
+  t.is(reportedBy(limitTransportWarnings), 'abab')
+  t.is(reportedBy(limitWarnings), 'abababab')
 })

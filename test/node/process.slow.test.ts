@@ -48,6 +48,18 @@ for (const [name, shell] of Object.entries({
     t.is(run(cwd, script, `${pipes} ${shell}`).stdout, 'survived\n')
   })
 
+test('a warning waits behind the output that the application has queued', (t) => {
+  const script = `
+    ${importOf('existsSync, writeFileSync', 'node:fs')}
+    console.error('x'.repeat(1 << 20))
+    warn('a problem')
+    writeFileSync('warned', '')
+    while (!existsSync('read')) await propose()`
+  const reader = 'until [ -e warned ]; do sleep 0.1; done; head -n 2 | tr -s x; touch read'
+  const { stdout } = run(scratchDirectory(t), script, `2>&1 >/dev/null | (${reader})`)
+  t.regex(stdout, /^x\ns1: /)
+})
+
 test("a lost warning changes nothing about the application's own writes", (t) => {
   const listening = `process.stderr.on('error', () => console.log('failed')); warn('a')`
   t.is(run(scratchDirectory(t), listening, '2>/dev/full').stdout, 'survived\n')

@@ -309,8 +309,9 @@ test('a numeric setting must be a number', async (t) => {
       })
 })
 
-test('an empty path is not a data directory', async (t) => {
-  await t.throwsAsync(start(t, { storage: '' }), { message: /Expected a path/ })
+test('an empty or missing path is not a data directory', async (t) => {
+  for (const storage of ['', undefined])
+    await t.throwsAsync(start(t, { storage } as Settings), { message: /Expected a path/ })
 })
 
 test('a server survives a warn function that throws or rejects', async (t) => {
