@@ -11,11 +11,13 @@ const MAX_LENGTH = 2000
 const unwritten: Buffer[] = []
 const MAX_UNWRITTEN = 2 * MAX_PER_MINUTE
 const RETRY_MS = 10
+/** The time for which these lines may keep the process from exiting. */
+const LINGER_MS = 1000
 
 /** Returns the number of bytes of a line that were written, or that are lost because of an error. */
 const tryWriting = (line: Buffer): number => {
   // Wait for the application's queued output, or the warning could split one of its lines. Creating the stream
-  // also makes a pipe nonblocking, so that a full one cannot hang the server.
+  // also makes a pipe nonblocking, so that a full one fails the write with EAGAIN.
   if (process.stderr.writableLength > 0) return 0
   try {
     return fs.writeSync(2, line)
@@ -24,12 +26,16 @@ const tryWriting = (line: Buffer): number => {
   }
 }
 
-const flush = (): void => {
+const flush = (waitedMs = 0): void => {
   for (let line; (line = unwritten.shift()) !== undefined;) {
     const rest = line.subarray(tryWriting(line))
     if (rest.length === 0) continue
     unwritten.unshift(rest)
-    return void setTimeout(flush, RETRY_MS).unref()
+    // The application's queued output keeps the process alive anyway, so that time does not count.
+    const isQueued = process.stderr.writableLength > 0
+    const timer = setTimeout(flush, RETRY_MS, isQueued ? 0 : waitedMs + RETRY_MS)
+    if (waitedMs >= LINGER_MS) timer.unref()
+    return
   }
 }
 

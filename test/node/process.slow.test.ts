@@ -48,16 +48,15 @@ for (const [name, shell] of Object.entries({
     t.is(run(cwd, script, `${pipes} ${shell}`).stdout, 'survived\n')
   })
 
-test('a warning waits behind the output that the application has queued', (t) => {
+test('a warning follows the output that the application has queued, even as the process exits', (t) => {
   const script = `
-    ${importOf('existsSync, writeFileSync', 'node:fs')}
+    ${importOf('writeFileSync', 'node:fs')}
     console.error('x'.repeat(1 << 20))
     warn('a problem')
-    writeFileSync('warned', '')
-    while (!existsSync('read')) await propose()`
-  const reader = 'until [ -e warned ]; do sleep 0.1; done; head -n 2 | tr -s x; touch read'
+    node.stopped.then(() => writeFileSync('stopped', ''))`
+  const reader = 'timeout 600 sh -c "until [ -e stopped ]; do sleep 0.1; done"; tr -s x'
   const { stdout } = run(scratchDirectory(t), script, `2>&1 >/dev/null | (${reader})`)
-  t.regex(stdout, /^x\ns1: /)
+  t.regex(stdout, /^x\ns1: a problem$/m)
 })
 
 test("a lost warning changes nothing about the application's own writes", (t) => {
