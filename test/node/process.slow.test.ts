@@ -24,7 +24,12 @@ const PRELUDE = `
 
 const run = (cwd: string, script: string, shell = '') => {
   const source = `${PRELUDE}\n${script}\nawait propose()\nawait node.stop()\nconsole.log('survived')`
-  const args = ['-c', `"$0" --input-type=module -e "$1" ${shell}`, process.execPath, source]
+  const args = [
+    '-c',
+    `timeout 600 "$0" --input-type=module -e "$1" ${shell}`,
+    process.execPath,
+    source,
+  ]
   return spawnSync('bash', args, { cwd, encoding: 'utf8' })
 }
 
