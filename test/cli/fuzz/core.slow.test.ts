@@ -21,7 +21,8 @@ test('the gallery finds nothing in the core', async (t) => {
   const core = coreAdapter({ grain: 'step', executes: true })
   const { code, stdout } = await fuzzOn(core, ['--only', 'gallery'])
   t.is(code, 0, stdout)
-  t.regex(stdout, /\n {2}gallery +9\d of \d+ tests ran/)
+  const [, ran] = /\n {2}gallery +(\d+) of \d+ tests ran/.exec(stdout) ?? []
+  t.true(Number(ran) >= 100, stdout)
 })
 
 test('a core that takes one rule per input replays every input of generated traces', async (t) => {

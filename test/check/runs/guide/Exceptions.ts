@@ -21,12 +21,17 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     runs: ['voter-becomes-learner: failed'],
   },
   {
-    // The first and the last show nothing but entries. The second needs the options, as its report says.
+    // These traces show nothing but entries.
+    styles: SIX_FIELDS,
+    runs: ['commit-on-pre-vote-response: inconclusive', 'thirteen-voters-become-one: inconclusive'],
+  },
+  {
+    // These traces need the options in the header, as their reports say.
     styles: SIX_FIELDS,
     runs: [
-      'commit-on-pre-vote-response: inconclusive',
       'scenario LearnerRemoved: inconclusive',
-      'thirteen-voters-become-one: inconclusive',
+      'transfer-back: inconclusive',
+      'transfer-lost: inconclusive',
     ],
   },
   {
