@@ -72,6 +72,26 @@ test('a membership change is forbidden during a transfer only if the leader repo
   t.false(isForbiddenWith({}))
 })
 
+test('with ConfigurationAppliedLate, a change is forbidden while log or logTail shows an unapplied one', (t) => {
+  const leader = leaderWith([2, 2, 2], 2)
+  const isForbiddenWith = (state: ObservedState) =>
+    isForbidden(
+      {
+        ...leader,
+        options: { ...leader.options, ConfigurationAppliedLate: true },
+        latest: () => ({ state, sent: [] }),
+      },
+      { server: 's1', action: 'RemoveServer', args: { j: 's3' } },
+    )
+  const entries = [{ term: 2, configuration: { voters: leader.servers } }, { term: 2 }]
+  for (const state of [{ log: [{ term: 2 }, ...entries] }, { logTail: { from: 2, entries } }]) {
+    t.true(isForbiddenWith({ ...state, lastApplied: 1 }))
+    t.false(isForbiddenWith({ ...state, lastApplied: 2 }))
+    // Without lastApplied, the leader may have applied the change, and may then accept another.
+    t.false(isForbiddenWith(state))
+  }
+})
+
 test('a request is redundant only if it adds a server in its present role, or removes a non-member', (t) => {
   const leader = leaderWith([2], 1)
   const configuration = { voters: ['s1'], newVoters: [], learners: ['s2'] }
