@@ -6,6 +6,7 @@ import { electionBugs } from './Elections.ts'
 import { learnerBugs } from './Learners.ts'
 import { leaseBugs } from './Leases.ts'
 import { membershipBugs } from './Membership.ts'
+import { nonVoterBugs } from './NonVoters.ts'
 import { replicationBugs } from './Replication.ts'
 import { snapshotBugs } from './Snapshots.ts'
 import { storageBugs } from './Storage.ts'
@@ -15,6 +16,7 @@ export const gallery: readonly GalleryBug[] = [
   ...replicationBugs,
   ...storageBugs,
   ...membershipBugs,
+  ...nonVoterBugs,
   ...learnerBugs,
   ...snapshotBugs,
   ...clientBugs,
