@@ -121,7 +121,7 @@ const bugs: readonly LibraryBug[] = [
       /^(OneChangeAtATime|committed-by-unusual-quorum|(Add|Remove)Server\.disabled-by-commitIndex)$/,
     condition: conditions.changesDuringChange,
     traceCondition: conditions.recordsChangeDuringChange,
-    galleryTests: ['ServerRemovedDuringAChange'],
+    galleryTests: ['ServerRemovedDuringAChange', 'ServerRemovedDuringAnAddition'],
     report: 'pysyncobj-concurrent-changes',
     reproduce: reproducer('concurrent_changes'),
   },

@@ -1,0 +1,48 @@
+/** Checks the test of a change that overlaps an addition, on Rafts with and without learners. */
+import test from 'ava'
+import { none } from 'fp-ts/lib/Option.js'
+import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
+import type { Rules } from '../../../src/raft/Actions.ts'
+import { latestConfigurationIndex } from '../../../src/raft/Log.ts'
+import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
+import { RemoveServer } from '../../../src/raft/SingleServerChanges.ts'
+import { FIXED_CORES } from '../FixedCores.ts'
+import { coreSubject, outcomesFor } from './coreSubject.ts'
+
+const ADDITION = 'ServerRemovedDuringAnAddition'
+
+const faultyRemoval =
+  faultyCores.find(({ bug }) => bug === ADDITION)?.core.rules?.RemoveServer ?? RemoveServer
+
+const CORES = FIXED_CORES.filter(({ options }) => options.includes('SingleServerChanges'))
+
+/** Returns the distinct outcomes of a test on the cores, with some of their rules replaced. */
+const outcomesWith = async (rules: Rules, bug = ADDITION, cores = CORES) => {
+  const outcomes = new Set<string>()
+  for (const core of cores) {
+    const subject = coreSubject({ ...core, grain: 'step', rules }, core.options)
+    outcomes.add(String(await outcomesFor(subject, bug)))
+  }
+  return [...outcomes]
+}
+
+test('a leader that forgets only an uncommitted promotion is affected', async (t) => {
+  const rules: Rules = {
+    RemoveServer: (constants, s, argument) => {
+      const { learners } = configurationUpTo(s, latestConfigurationIndex(s.log) - 1)
+      return (learners.length > 0 ? faultyRemoval : RemoveServer)(constants, s, argument)
+    },
+  }
+  t.deepEqual(await outcomesWith(rules), ['affected'])
+  t.deepEqual(await outcomesWith(rules, 'ServerRemovedDuringAChange'), ['not affected'])
+  t.deepEqual(await outcomesWith({}), ['not affected'])
+})
+
+test('a leader without learners that forgets an uncommitted addition is affected', async (t) => {
+  // With CatchUp, the core adds no voter that is not a learner.
+  const cores = CORES.filter(({ options }) => !options.includes('CatchUp'))
+  const correct: Rules = { AddLearner: () => none }
+  const faulty = { ...correct, RemoveServer: faultyRemoval }
+  t.deepEqual(await outcomesWith(faulty, ADDITION, cores), ['affected'])
+  t.deepEqual(await outcomesWith(correct, ADDITION, cores), ['not affected'])
+})
