@@ -99,3 +99,9 @@ test('a recovery rejects a journal that is a link, and says what to do', (t) => 
   t.throws(() => repairJournal(directory), { message })
   t.throws(() => forceNewCluster(directory, { cluster: 'new' }), { message })
 })
+
+test("a restart rejects a link in place of a trace's saved step, and says what to do", (t) => {
+  const directory = dataDirectory(t)
+  fs.symlinkSync('journal', join(directory, '.s1.prepared'))
+  t.throws(() => startTrace(directory), { message: /prepared is a symbolic link\. Replace it/ })
+})
