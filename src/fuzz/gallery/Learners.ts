@@ -4,7 +4,6 @@
  * The tests of quorums use two voters and one learner. One voter and the learner are then enough for a faulty
  * server, whether it takes the size of its quorum from the voters or from all members.
  */
-import type { Index, ServerId } from '../../raft/Scalars.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {
   abortRun,
@@ -16,13 +15,11 @@ import {
   intercept,
   isLeader,
   lastIndexOf,
-  logTailOf,
   mustDeliver,
   offerInput,
   stateField,
-  stateOf,
 } from './GalleryCluster.ts'
-import { addLearner, anyChange, appendLearner } from './MembershipSteps.ts'
+import { addLearner, anyChange, appendLearner, assumeNotPromoted } from './MembershipSteps.ts'
 import {
   ackOfEntry,
   bootstrap,
@@ -35,21 +32,6 @@ import {
   sendHeartbeat,
   timeOut,
 } from './Steps.ts'
-
-/**
- * Aborts the run if leader s1 has made `j` a voter, as some leaders do once a learner has caught up. If s1 shows
- * no configuration, any entry after the one at `index` that added the learner could be the promotion.
- */
-const assumeNotPromoted = (c: GalleryCluster, j: ServerId, index: Index): void => {
-  const voters = [stateOf(c, 's1'), ...logTailOf(c, 's1')].flatMap(({ configuration }) => [
-    ...(configuration?.voters ?? []),
-    ...(configuration?.newVoters ?? []),
-  ])
-  assume(
-    voters.length > 0 ? !voters.includes(j) : lastIndexOf(c, 's1') === index,
-    `the test needs ${j} to remain a learner, but s1 may have made it a voter`,
-  )
-}
 
 const startWithLearner = async (c: GalleryCluster): Promise<void> => {
   const index = (await bootstrap(c)) + 1

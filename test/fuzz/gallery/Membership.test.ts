@@ -4,8 +4,9 @@ import { none } from 'fp-ts/lib/Option.js'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { latestConfigurationIndex } from '../../../src/raft/Log.ts'
-import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
-import { RemoveServer } from '../../../src/raft/SingleServerChanges.ts'
+import { appendConfiguration } from '../../../src/raft/Membership.ts'
+import { configurationOf, configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
+import { AddServer, RemoveServer } from '../../../src/raft/SingleServerChanges.ts'
 import { FIXED_CORES } from '../FixedCores.ts'
 import { coreSubject, outcomesFor } from './coreSubject.ts'
 
@@ -45,4 +46,15 @@ test('a leader without learners that forgets an uncommitted addition is affected
   const faulty = { ...correct, RemoveServer: faultyRemoval }
   t.deepEqual(await outcomesWith(faulty, ADDITION, cores), ['affected'])
   t.deepEqual(await outcomesWith(correct, ADDITION, cores), ['not affected'])
+})
+
+test('a leader that promotes its learners by itself is not tested', async (t) => {
+  const rules: Rules = {
+    AddLearner: AddServer,
+    // The request for a promotion is then redundant, and the leader may repeat its configuration.
+    AddServer: (constants, s) => appendConfiguration(constants, s, configurationOf(constants, s)),
+  }
+  t.deepEqual(await outcomesFor(coreSubject({ rules }), ADDITION), [
+    'the test needs s4 to remain a learner, but s1 may have made it a voter',
+  ])
 })
