@@ -145,6 +145,14 @@ const install = (language: Language, directory: string): Skeleton => {
   return { files: ['adapter.js'], start: skeletons.typescript.start.replace(/\.ts$/, '.js') }
 }
 
+const fillIn = (source: string, replacements: Readonly<Record<string, string>>): void => {
+  const filledIn = Object.entries(replacements).reduce(
+    (text, [placeholder, code]) => text.replace(placeholder, code),
+    readFileSync(source, 'utf8'),
+  )
+  writeFileSync(source, filledIn)
+}
+
 const init = (...options: readonly string[]) => ({ init: { servers: ['s1', 's2'], options } })
 const event = (action: string, fields: object = {}) => ({
   event: { server: 's1', action, ...fields },
@@ -215,12 +223,7 @@ for (const language of Object.keys(skeletons) as Language[])
         t.is(unfilled.status, 0)
         t.regex(unfilled.stdout, /^\{"refused": ?"fill in each STUB in raft-adapter\/[^"]+"\}\n$/)
 
-        const source = join(directory, files[0])
-        const filledIn = Object.entries(stubs[language]).reduce(
-          (text, [placeholder, code]) => text.replace(placeholder, code),
-          readFileSync(source, 'utf8'),
-        )
-        writeFileSync(source, filledIn)
+        fillIn(join(directory, files[0]), stubs[language])
         await compile()
 
         const timeout = event('Timeout')
@@ -264,3 +267,32 @@ for (const language of Object.keys(skeletons) as Language[])
         }
       }),
   )
+
+test.serial('an entry of the Go skeleton is a no-op only if it says so, in both directions', (t) =>
+  withTemporaryDirectory(async (root) => {
+    const directory = join(root, SKELETON_DIRECTORY)
+    const { files, build = 'true', start } = install('go', directory)
+    const source = join(directory, files[0])
+    const log = '[]entry{{Term: 1, NoOp: true}, {Term: 1}}'
+    fillIn(source, {
+      ...stubs.go,
+      'stub("state")': `return object{"log": ${log}}`,
+      'stub("receive")': 's.Send(object{"entries": m.Entries})',
+    })
+    const entries = [
+      { term: 1, value: null },
+      { term: 1 },
+      { term: 1, value: 'null' },
+      { term: 1, configuration: { voters: ['s1'] } },
+    ]
+    const requests = [init(), event('HandleAppendEntriesRequest', { message: { entries } })]
+    const { status, stdout, output } = await run(
+      'sh',
+      ['-c', `cd '${root}' && ${build} && ${start}`],
+      requests.map((request) => `${JSON.stringify(request)}\n`).join(''),
+    )
+    t.is(status, 0, output)
+    const { state, sent } = JSON.parse(stdout.split('\n')[1] ?? '') as Record<string, unknown>
+    t.deepEqual([state, sent], [{ log: entries.slice(0, 2) }, [{ entries }]])
+  }),
+)
