@@ -1,0 +1,84 @@
+/** Tests the advice for a leader that rejects a membership change by appending a no-op. */
+import test from 'ava'
+import { isSome } from 'fp-ts/lib/Option.js'
+import type { Rules } from '../../../src/raft/Actions.ts'
+import { appendConfiguration } from '../../../src/raft/Membership.ts'
+import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
+import { AddServer } from '../../../src/raft/SingleServerChanges.ts'
+import { appendEntry } from '../../../src/raft/Storage.ts'
+import type { ObservedState } from '../../../src/trace/Observed.ts'
+import { basic, fuzzOn, type Responder, traceOf, withoutCommands } from './fuzzOn.ts'
+
+const ADVICE = /If s1 rejects a change by appending a no-op, report that entry with "value":null\./
+const options = ['SingleServerChanges'] as const
+
+const rejectsWithNoOp: Rules = {
+  AddServer: (constants, s, args) => {
+    const added = AddServer(constants, s, args)
+    return isSome(added) ? added : appendEntry(constants, s, { term: s.currentTerm, value: null })
+  },
+}
+
+const neverRejects: Rules = {
+  AddServer: (constants, s, { j }) => {
+    const configuration = configurationOf(constants, s)
+    const voters = [...configuration.voters, j]
+    return appendConfiguration(constants, s, { ...configuration, voters })
+  },
+}
+
+/** Asks the sole voter s1 to add s2, and then to add s3 while that change is uncommitted. */
+const overlapOn = (respond: Responder) =>
+  fuzzOn(
+    respond,
+    ['run.ndjson', '--fail-fast'],
+    traceOf(
+      { servers: ['s1', 's2', 's3'], initialVoters: ['s1'], options },
+      { server: 's1', action: 'Timeout' },
+      { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
+      { server: 's1', action: 'AddServer', args: { j: 's2' } },
+      { server: 's1', action: 'AddServer', args: { j: 's3' }, note: { forbidden: true } },
+    ),
+  )
+
+/** Returns an adapter that reports a no-op with `field` in place of its null value. */
+const hiding = (field: string, show = (state: ObservedState) => state): Responder => {
+  const core = basic({ options, rules: rejectsWithNoOp, show })
+  return (line) => core(line).replaceAll(',"value":null', field)
+}
+
+const lastEntryOnly = ({ log = [], ...state }: ObservedState): ObservedState => ({
+  ...state,
+  logTail: { from: Math.max(log.length, 1), entries: log.slice(-1) },
+})
+
+test('a no-op that shows its null value passes', async (t) => {
+  const { code, stdout } = await overlapOn(basic({ options, rules: rejectsWithNoOp }))
+  t.is(code, 0, stdout)
+})
+
+const HIDDEN: Readonly<Record<string, () => Responder>> = {
+  'has no value': () => hiding(''),
+  'has an empty value': () => hiding(',"value":""'),
+  'is the only entry in logTail': () => hiding('', lastEntryOnly),
+  'is in a log that shows only terms': () => hiding('', withoutCommands),
+}
+
+for (const [name, adapter] of Object.entries(HIDDEN))
+  test(`the finding says how to report a no-op that ${name}`, async (t) => {
+    const { code, stdout } = await overlapOn(adapter())
+    t.is(code, 1)
+    t.regex(stdout, ADVICE)
+  })
+
+test('the advice is not given if the entry or the state shows a second change', async (t) => {
+  const configurationOnly = (state: ObservedState): ObservedState => {
+    const { configuration } = state.log?.findLast((entry) => entry.configuration) ?? {}
+    return { ...withoutCommands(state), ...(configuration && { configuration }) }
+  }
+  for (const show of [(state: ObservedState) => state, configurationOnly]) {
+    const { code, stdout } = await overlapOn(basic({ options, rules: neverRejects, show }))
+    t.is(code, 1)
+    t.notRegex(stdout, ADVICE)
+  }
+})
