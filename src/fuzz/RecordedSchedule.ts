@@ -45,6 +45,7 @@ import {
   newerCopiesOf,
   replayNoteOf,
   stageOf,
+  wasDuringInit,
   wasForbidden,
   wasQueued,
   withheldBefore,
@@ -228,7 +229,8 @@ export const recordedSchedule = (lines: readonly TraceLine[], onReach?: OnReach)
     for (const [k, line] of lines.map(asRequested).entries()) {
       if (skipped === 0) onReach?.(k)
       skipped += yield* repeatWithheld(view, line, lines[k + 1])
-      if (completesCrash(line) || showsSideEffects(line) || wasQueued(line)) continue
+      if (completesCrash(line) || showsSideEffects(line) || wasQueued(line) || wasDuringInit(line))
+        continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
       const isFollowed =

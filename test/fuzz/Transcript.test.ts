@@ -33,3 +33,19 @@ test('a request that arrives in the middle of a step gets a line of its own, wit
     },
   ])
 })
+
+test('after a crash, only the messages of a term that the restart began count as lost', (t) => {
+  const sentTermsIf = (currentTerm: number) => {
+    const header = headerOf({ servers: ['s1', 's2'], initialVoters: ['s1'], options: [] })
+    const { observe } = createTranscript(header, { ready: true, does: [] })
+    const state = { role: 'Leader', currentTerm: 1 } as const
+    observe({ server: 's1', action: 'Timeout' }, { state, sent: [] })
+    const sent = [1, currentTerm].map((term) => ({ message: { dest: 's2', term } }))
+    const input = { server: 's1', action: 'ClientRequest', crash: 1 } as const
+    const lines = observe(input, { state: { ...state, currentTerm }, sent })
+    return lines.flatMap((line) => line.sent ?? []).map(({ term }) => term)
+  }
+  t.deepEqual(sentTermsIf(2), [1])
+  // A sole voter may resume its old term, and may then have sent entries that it did not write.
+  t.deepEqual(sentTermsIf(1), [1, 1])
+})
