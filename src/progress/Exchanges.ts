@@ -34,8 +34,8 @@ export interface TrackedFollower {
   lowestProbe: Index
   /** True if the trace has shown the leader's nextIndex since the previous rejection. */
   showsProbe: boolean
-  /** True if the trace does not show how the leader reacted to the latest rejection. */
-  hidesProbe: boolean
+  /** The number of consecutive rejections for which the trace does not show how the leader reacted. */
+  hiddenProbes: number
   transfer: Transfer | undefined
   /** The highest offset that the follower has acknowledged in any snapshot since `match` rose. */
   furthestOffset: number
@@ -64,7 +64,7 @@ export const newFollower = (): TrackedFollower => ({
   regained: 0,
   lowestProbe: Infinity,
   showsProbe: false,
-  hidesProbe: false,
+  hiddenProbes: 0,
   transfer: undefined,
   furthestOffset: 0,
   lastChunk: NO_CHUNK,
@@ -95,7 +95,7 @@ export const recordMatch = (follower: TrackedFollower, index: Index): boolean =>
   follower.match = index
   follower.regained = index
   follower.lowestProbe = Infinity
-  follower.hidesProbe = false
+  follower.hiddenProbes = 0
   // A late acknowledgment of earlier entries does not end a transfer.
   if (index >= (follower.transfer?.index ?? 0)) follower.transfer = undefined
   follower.furthestOffset = 0
@@ -177,7 +177,7 @@ const recordSuccess = (follower: TrackedFollower, index: Index, lastLogIndex: In
 const recordRejection = (follower: TrackedFollower): ResponseEffect => {
   const { showsProbe, lowestProbe } = follower
   follower.showsProbe = false
-  follower.hidesProbe = !showsProbe && lowestProbe === Infinity
+  follower.hiddenProbes = !showsProbe && lowestProbe === Infinity ? follower.hiddenProbes + 1 : 0
   return showsProbe ? 'stalled' : 'unclear'
 }
 
