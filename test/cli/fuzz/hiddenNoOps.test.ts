@@ -3,21 +3,25 @@ import test from 'ava'
 import { isSome } from 'fp-ts/lib/Option.js'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { appendConfiguration } from '../../../src/raft/Membership.ts'
+import type { Rule } from '../../../src/raft/Rule.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import { AddServer } from '../../../src/raft/SingleServerChanges.ts'
+import { AddServer, RemoveServer } from '../../../src/raft/SingleServerChanges.ts'
 import { appendEntry } from '../../../src/raft/Storage.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { basic, fuzzOn, type Responder, traceOf, withoutCommands } from './fuzzOn.ts'
 
-const ADVICE = /If s1 rejects a change by appending a no-op, report that entry with "value":null\./
+const ADVICE = /If s\d rejects a change by appending a no-op, report that entry with "value":null\./
 const options = ['SingleServerChanges'] as const
 
-const rejectsWithNoOp: Rules = {
-  AddServer: (constants, s, args) => {
-    const added = AddServer(constants, s, args)
-    return isSome(added) ? added : appendEntry(constants, s, { term: s.currentTerm, value: null })
-  },
-}
+const orNoOp =
+  <A>(rule: Rule<A>): Rule<A> =>
+  (constants, s, args) => {
+    const changed = rule(constants, s, args)
+    if (isSome(changed) || s.role._tag !== 'Leader') return changed
+    return appendEntry(constants, s, { term: s.currentTerm, value: null })
+  }
+
+const rejectsWithNoOp: Rules = { AddServer: orNoOp(AddServer), RemoveServer: orNoOp(RemoveServer) }
 
 const neverRejects: Rules = {
   AddServer: (constants, s, { j }) => {
@@ -82,3 +86,17 @@ test('the advice is not given if the entry or the state shows a second change', 
     t.notRegex(stdout, ADVICE)
   }
 })
+
+for (const name of [
+  'MembershipChangeBeforeCommitInTerm',
+  'ServerRemovedDuringAChange',
+  'ServerRemovedDuringAnAddition',
+])
+  test(`the gallery test ${name} says how to report a no-op`, async (t) => {
+    const given = traceOf({ servers: ['s1'], note: { gallery: name } }, { server: 's1' })
+    const hidden = await fuzzOn(hiding(''), ['run.ndjson'], given)
+    t.is(hidden.code, 1)
+    t.regex(hidden.stdout, ADVICE)
+    const shown = await fuzzOn(basic({ options, rules: rejectsWithNoOp }), ['run.ndjson'], given)
+    t.is(shown.code, 0, shown.stdout)
+  })

@@ -111,7 +111,7 @@ test('a first restart that only raises the term is not taken for an election', a
   t.is(lines.length, 1)
 })
 
-test('a sole voter that refuses its first timer is told to respond with its state', async (t) => {
+test('a sole voter that refuses its first timer is told to report its state', async (t) => {
   const reportOn = async (servers: readonly string[]) => {
     const core = basic()
     const refuses: Responder = (line) =>
@@ -119,6 +119,6 @@ test('a sole voter that refuses its first timer is told to respond with its stat
     const given = traceOf({ servers }, { server: 's1', action: 'Timeout' })
     return (await fuzzOn(refuses, ['run.ndjson', '--fail-fast'], given)).stdout
   }
-  t.regex(await reportOn(['s1']), /s1 rejected Timeout.*respond with its state/s)
-  t.notRegex(await reportOn(['s1', 's2']), /respond with its state/)
+  t.regex(await reportOn(['s1']), /s1 rejected Timeout.*report its state/s)
+  t.notRegex(await reportOn(['s1', 's2']), /report its state/)
 })
