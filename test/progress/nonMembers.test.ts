@@ -33,19 +33,18 @@ test('the late rejections of a removed server pass, however the trace shows the 
 })
 
 test('without logged requests, a rejection from a non-member calls for those and not for nextIndex', (t) => {
-  t.like(resultWith(WITHOUT_S3, [accept(50), rejection]), {
-    ...HIDDEN,
-    missingFields: ['sent requests'],
-  })
+  const expected = { ...HIDDEN, missingFields: ['sent requests'] }
+  for (const configuration of [WITHOUT_S3, { voters: ['s1', 's2'] }])
+    t.like(resultWith(configuration, [accept(50), rejection]), expected)
 })
 
-test('one rejection from a member is inconclusive if the trace hides the reaction to it', (t) => {
+test('one rejection is inconclusive if its sender is a member, or gets requests without prevLogIndex', (t) => {
   const expected = { ...HIDDEN, missingFields: ['state.nextIndex (or prevLogIndex in sent)'] }
   const lines = [...CAUGHT_UP, rejection]
   t.like(resultWith({ voters: ['s1', 's2', 's3'], learners: [] }, lines), expected)
   t.like(resultWith({ voters: ['s1', 's2'], learners: ['s3'] }, lines), expected)
-  // If the trace does not list the learners, any server that gets requests may be one.
-  t.like(resultWith({ voters: ['s1', 's2'] }, [request(), ...lines]), expected)
+  // The server may be catching up to join, or the logged configuration may be out of date.
+  t.like(resultWith(WITHOUT_S3, [request(), ...lines]), expected)
 })
 
 test('a server that is stuck while it catches up to join never passes', (t) => {
@@ -58,9 +57,9 @@ test('a server that is stuck while it catches up to join never passes', (t) => {
   t.is(progressWith(CAUGHT_UP, [rejection]), 'inconclusive')
 })
 
-test('seven rejections from a non-member count as in flight, but eight are inconclusive', (t) => {
+test('15 rejections from a non-member count as in flight, but 16 are inconclusive', (t) => {
   const resultAfter = (n: number) =>
     resultWith(WITHOUT_S3, [...CAUGHT_UP, ...times(n, () => [rejection])])
-  t.like(resultAfter(7), PASSED)
-  t.like(resultAfter(8), HIDDEN)
+  t.like(resultAfter(15), PASSED)
+  t.like(resultAfter(16), HIDDEN)
 })
