@@ -74,11 +74,13 @@ const logsThrough = (versions: readonly SequenceValue[]): ReadonlySet<SequenceVa
 /** Returns the server's variables with each snapshot and log that can be on disk. */
 const storedLogs = ({ context, step, before, after, recovered }: Crash): readonly ServerView[] => {
   const { interner } = context.vocabulary
+  // A sole voter may elect itself as it restarts, and then show a no-op that was not on its disk.
+  const isElected = recovered.role === 'Leader' && (recovered.currentTerm ?? 0) > before.currentTerm
   const through = (view: ServerView, others: readonly SequenceValue[]): readonly ServerView[] => {
     const versions = context.options.AsynchronousStorage
       ? (items(view.stored) as readonly SequenceValue[])
       : [view.log]
-    const last = observedLastIndex(recovered, lastIncluded(view))
+    const last = isElected ? undefined : observedLastIndex(recovered, lastIncluded(view))
     const logs = [...logsThrough([...versions, ...others])]
     const fitting = logs.filter(
       (log) => last === undefined || lastIncluded(view) + log.length === last,

@@ -71,3 +71,23 @@ test('a restart fails if it starts a new term without making a leader', async (t
   const run = await afterCommit(restart({ role: 'Follower' }))
   t.deepEqual(failuresOf(run), ['Restart.currentTerm-higher at 4'])
 })
+
+test('a sole voter may append its no-op after only some writes of an interrupted step', async (t) => {
+  const noOp = (term: number) => ({ term, value: null })
+  const failuresWith = async (...log: NonNullable<ObservedState['log']>) =>
+    failuresOf(
+      await checkedRunOf([
+        { ...HEADER, servers: ['s1'], options: ['LeaderNoOp'] },
+        restart({ currentTerm: 1, log: [noOp(1)], commitIndex: 1 }),
+        {
+          server: 's1',
+          actions: ['ClientRequest', 'ClientRequest', 'Restart'],
+          interrupted: true,
+          sent: [],
+          state: restart({ log, commitIndex: log.length }).state,
+        },
+      ]),
+    )
+  t.deepEqual(await failuresWith(noOp(1), COMMAND, noOp(2)), [])
+  t.regex((await failuresWith(noOp(2))).join(), /^Restart\.log-.* at 3$/)
+})
