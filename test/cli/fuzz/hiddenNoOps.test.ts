@@ -1,6 +1,7 @@
 /** Tests the advice for a leader that rejects a membership change by appending a no-op. */
 import test from 'ava'
 import { isSome } from 'fp-ts/lib/Option.js'
+import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { appendConfiguration } from '../../../src/raft/Membership.ts'
 import type { Rule } from '../../../src/raft/Rule.ts'
@@ -100,3 +101,13 @@ for (const name of [
     const shown = await fuzzOn(basic({ options, rules: rejectsWithNoOp }), ['run.ndjson'], given)
     t.is(shown.code, 0, shown.stdout)
   })
+
+test('the advice is not given for a known bug that follows a legal change', async (t) => {
+  const name = 'LeaderStepsDownBeforeRemovalCommits'
+  const { core } = faultyCores.find(({ bug }) => bug === name) ?? {}
+  const given = traceOf({ servers: ['s1'], note: { gallery: name } }, { server: 's1' })
+  const respond = basic({ ...core, options, show: withoutCommands })
+  const { stdout } = await fuzzOn(respond, ['run.ndjson'], given)
+  t.regex(stdout, /known bug LeaderStepsDownBeforeRemovalCommits/)
+  t.notRegex(stdout, ADVICE)
+})
