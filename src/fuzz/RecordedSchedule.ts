@@ -42,12 +42,11 @@ import {
   clusterOf,
   completesCrash,
   crashPointOf,
+  hasNoInput,
   newerCopiesOf,
   replayNoteOf,
   stageOf,
-  wasDuringInit,
   wasForbidden,
-  wasQueued,
   withheldBefore,
 } from './Transcript.ts'
 import { sameObserved } from './sameObserved.ts'
@@ -229,8 +228,7 @@ export const recordedSchedule = (lines: readonly TraceLine[], onReach?: OnReach)
     for (const [k, line] of lines.map(asRequested).entries()) {
       if (skipped === 0) onReach?.(k)
       skipped += yield* repeatWithheld(view, line, lines[k + 1])
-      if (completesCrash(line) || showsSideEffects(line) || wasQueued(line) || wasDuringInit(line))
-        continue
+      if (completesCrash(line) || showsSideEffects(line) || hasNoInput(line)) continue
       // If UpdateTerm is automatic, the previous input has already delivered this message.
       if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, lines[k - 1])) continue
       const isFollowed =

@@ -3,7 +3,7 @@ import test from 'ava'
 import { elect, replicateUntil } from '../../src/fuzz/crashes/Steering.ts'
 import { failureName } from '../../src/fuzz/Failure.ts'
 import { give } from '../../src/fuzz/ForbiddenRequests.ts'
-import { wasQueued, withheldBefore } from '../../src/fuzz/Transcript.ts'
+import { hasNoInput, withheldBefore } from '../../src/fuzz/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { without } from '../check/runs/Removals.ts'
 import { coreAdapter } from './coreAdapter.ts'
@@ -105,5 +105,5 @@ test('the round for a queued read may first show in a later heartbeat', async (t
   }
   const { failure, lines } = await runOn(sendsLater, earlyRead)
   t.is(failure, undefined)
-  t.is(lines[lines.findIndex(wasQueued) + 1]?.action, 'AppendEntries')
+  t.is(lines[lines.findIndex(hasNoInput) + 1]?.action, 'AppendEntries')
 })
