@@ -32,19 +32,28 @@ test('the late rejections of a removed server pass, however the trace shows the 
     t.like(resultWith(configuration, [...CAUGHT_UP, rejection, rejection]), PASSED)
 })
 
+test('a learner that leaves the logged configuration counts as removed', (t) => {
+  const applied: TraceLine = { server: 's1', state: { ...LEADING, configuration: WITHOUT_S3 } }
+  const lines = [...CAUGHT_UP, request(), applied, rejection]
+  t.like(resultWith({ ...WITHOUT_S3, learners: ['s3'] }, lines), PASSED)
+})
+
 test('without logged requests, a rejection from a non-member calls for those and not for nextIndex', (t) => {
   const expected = { ...HIDDEN, missingFields: ['sent requests'] }
   for (const configuration of [WITHOUT_S3, { voters: ['s1', 's2'] }])
     t.like(resultWith(configuration, [accept(50), rejection]), expected)
 })
 
-test('one rejection is inconclusive if its sender is a member, or gets requests without prevLogIndex', (t) => {
+test('one rejection is inconclusive if its sender may be a member', (t) => {
   const expected = { ...HIDDEN, missingFields: ['state.nextIndex (or prevLogIndex in sent)'] }
   const lines = [...CAUGHT_UP, rejection]
   t.like(resultWith({ voters: ['s1', 's2', 's3'], learners: [] }, lines), expected)
   t.like(resultWith({ voters: ['s1', 's2'], learners: ['s3'] }, lines), expected)
-  // The server may be catching up to join, or the logged configuration may be out of date.
-  t.like(resultWith(WITHOUT_S3, [request(), ...lines]), expected)
+  // The trace does not list the learners.
+  t.like(resultWith({ voters: ['s1', 's2'] }, [request(), ...lines]), expected)
+  // The log has grown since the leader last showed its configuration.
+  const grown = accept(51, { lastLogIndex: 51, commitIndex: 51 })
+  t.like(resultWith(WITHOUT_S3, [request(), ...lines, grown]), expected)
 })
 
 test('a server that is stuck while it catches up to join never passes', (t) => {
