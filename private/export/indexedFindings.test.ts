@@ -62,7 +62,11 @@ test('the table of reporting channels has exactly the projects with findings', (
 test('the search for leaks knows the name of every project in the index', (t) => {
   const find = mentionFinder()
   t.deepEqual(
-    projects.filter((project) => find(`${project} forgets its vote.`).length === 0),
+    projects.filter((project) =>
+      [project, project.toLowerCase()].some(
+        (name) => find(`${name} forgets its vote.`).length === 0,
+      ),
+    ),
     // Disclosure.ts has a clue for each finding of this project instead.
     ['etcd-io/raft'],
     'Add the project to private/export/Mentions.ts.',
