@@ -76,7 +76,7 @@ const storedLogs = ({ context, step, before, after, recovered }: Crash): readonl
   const { interner } = context.vocabulary
   // A sole voter may elect itself as it restarts, and then show a no-op that was not on its disk.
   const isElected = recovered.role === 'Leader' && (recovered.currentTerm ?? 0) > before.currentTerm
-  const added = isElected ? [0, 1] : [0]
+  const extraEntries = isElected ? [0, 1] : [0]
   const through = (view: ServerView, others: readonly SequenceValue[]): readonly ServerView[] => {
     const versions = context.options.AsynchronousStorage
       ? (items(view.stored) as readonly SequenceValue[])
@@ -84,7 +84,7 @@ const storedLogs = ({ context, step, before, after, recovered }: Crash): readonl
     const last = observedLastIndex(recovered, lastIncluded(view))
     const logs = [...logsThrough([...versions, ...others])]
     const fitting = logs.filter(
-      (log) => last === undefined || added.includes(last - lastIncluded(view) - log.length),
+      (log) => last === undefined || extraEntries.includes(last - lastIncluded(view) - log.length),
     )
     // If no log fits, the old one remains, so that the report blames only the log.
     return (fitting.length > 0 ? fitting : logs.slice(0, 1)).map((log) => ({
