@@ -55,7 +55,7 @@ const VARIABLE_RULES: Sentences<string> = {
     'commitIndex never decreases; a leader advances it to an entry from its current term that a majority stores, and a follower to min(leaderCommit, index of last new entry)',
   lastApplied: 'a server applies entries in log order, and only up to commitIndex',
   votesGranted:
-    'a candidate counts only the votes granted in its current term, and counts each server once; in any other role, votesGranted is empty',
+    'a candidate counts only the votes granted in its current term, and counts each server once',
   nextIndex:
     "nextIndex starts at the leader's last log index + 1, advances when AppendEntries succeeds, and decreases when it is rejected, but stays above matchIndex",
   matchIndex:
