@@ -67,6 +67,20 @@ export const possibleLine = (line: TraceLine): TraceLine => {
   }
 }
 
+type Positions = Partial<
+  Record<`${'last' | 'prev'}Log${'Index' | 'Term'}` | 'commitIndex' | 'lastApplied', number>
+>
+
+/** Returns true if a server's first state, or a message, uses -1 for the index of an empty log. */
+export const countsFromZero = ({ lastLogIndex, commitIndex, lastApplied }: Positions): boolean =>
+  [lastLogIndex, commitIndex, lastApplied].includes(-1)
+
+/** Like `countsFromZero`, but also returns true if the term of an empty log is -1. */
+export const isNegativeEmptyLog = (fields: Positions): boolean =>
+  countsFromZero(fields) ||
+  ((fields.lastLogTerm ?? fields.prevLogTerm) === -1 &&
+    (fields.lastLogIndex ?? fields.prevLogIndex ?? 0) <= 0)
+
 /** The distance from 2^32 or 2^64 within which a value counts as a negative number that has wrapped. */
 const MAX_UNDERFLOW = 2 ** 16
 
