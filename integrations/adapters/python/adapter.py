@@ -23,7 +23,8 @@ OPTIONS = []
 # The actions that a server takes on its own, in the same step as the input that enables them.
 DOES = [
     "UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote",
-    "AppendEntries", "InstallSnapshot", "AppendNewConfiguration", "StepDown",
+    "AppendEntries", "RequestPreVote", "BecomeCandidate", "LeaderContactLapsed",
+    "InstallSnapshot", "AppendNewConfiguration", "StepDown",
 ]
 # The requests that a server may reject, and the actions that it may postpone.
 MAY_DECLINE = ["AddLearner", "RemoveLearner"]
@@ -76,7 +77,13 @@ class Server:
 
     # The remaining stubs are called only with the options that they name. With Compaction, add
     # "snapshot" to the state. Its lastIncludedIndex and lastIncludedTerm start at 0. With
-    # membership changes, add "configuration". A configuration entry executes no command.
+    # membership changes, add "configuration". A configuration entry executes no command. If your
+    # Raft uses a configuration only once it is applied, also list ConfigurationAppliedLate.
+    #
+    # PreVote needs no further stub. During a pre-vote, report the role "PreCandidate", and the
+    # pre-votes in "votesGranted". A PreVoteRequest has the next term, and so does a PreVoteResponse
+    # that grants it. With PreVote or CheckQuorum, a follower trusts its leader until its election
+    # timer fires. If yours does not, remove LeaderContactLapsed from the list of actions above.
 
     def take_snapshot(self):
         """Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns False if the

@@ -21,6 +21,9 @@ const DOES = [
   'ApplyEntry',
   'RequestVote',
   'AppendEntries',
+  'RequestPreVote',
+  'BecomeCandidate',
+  'LeaderContactLapsed',
   'InstallSnapshot',
   'AppendNewConfiguration',
   'StepDown',
@@ -62,7 +65,14 @@ const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
 
     // The remaining stubs are called only with the options that they name. With Compaction, add
     // "snapshot" to the state. Its lastIncludedIndex and lastIncludedTerm start at 0. With
-    // membership changes, add "configuration". A configuration entry executes no command.
+    // membership changes, add "configuration". A configuration entry executes no command. If your
+    // Raft uses a configuration only once it is applied, also list ConfigurationAppliedLate.
+    //
+    // PreVote needs no further stub. During a pre-vote, report the role "PreCandidate", and the
+    // pre-votes in "votesGranted". A PreVoteRequest has the next term, and so does a
+    // PreVoteResponse that grants it. With PreVote or CheckQuorum, a follower trusts its leader
+    // until its election timer fires. If yours does not, remove LeaderContactLapsed from the list
+    // of actions above.
 
     /**
      * Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns false if the
@@ -152,7 +162,11 @@ interface Server {
   timeout: () => void | Promise<void>
   heartbeat: () => void | Promise<void>
   clientRequest: (command: string) => Accepted | Promise<Accepted>
-  receive: (message: Message) => Accepted | Promise<Accepted>
+  /**
+   * May return nothing, because only `false` has a meaning. A message comes from one of your own
+   * servers, so it has an optional field whenever your Raft sends that field.
+   */
+  receive: (message: Required<Message>) => unknown
   restart: () => void | Promise<void>
   state: () => Partial<State>
   commands: () => readonly string[]
@@ -163,7 +177,7 @@ interface Server {
 }
 
 type Cluster = { servers: string[]; initialVoters?: string[]; options: string[] }
-type Configuration = { voters: string[]; newVoters?: string[] }
+type Configuration = { voters: string[]; newVoters?: string[]; learners?: string[] }
 type Entry = { term: number; value?: string | null; configuration?: Configuration }
 type Snapshot = {
   lastIncludedIndex: number
@@ -172,7 +186,7 @@ type Snapshot = {
 }
 
 interface State {
-  role: 'Follower' | 'Candidate' | 'Leader'
+  role: 'Follower' | 'PreCandidate' | 'Candidate' | 'Leader'
   currentTerm: number
   votedFor: string | null
   log: Entry[]
@@ -188,20 +202,29 @@ interface State {
 type Message = { source: string; dest: string; term: number; note?: unknown } & (
   | { type: 'RequestVoteRequest'; lastLogIndex: number; lastLogTerm: number }
   | { type: 'RequestVoteResponse'; voteGranted: boolean }
+  | { type: 'PreVoteRequest'; lastLogIndex: number; lastLogTerm: number }
+  | { type: 'PreVoteResponse'; voteGranted: boolean }
   | {
       type: 'AppendEntriesRequest'
-      prevLogIndex: number
-      prevLogTerm: number
+      // A separate heartbeat, as in etcd, has neither prevLogIndex nor prevLogTerm.
+      prevLogIndex?: number
+      prevLogTerm?: number
       entries: Entry[]
       leaderCommit: number
     }
-  | { type: 'AppendEntriesResponse'; success: boolean; matchIndex: number }
+  | { type: 'AppendEntriesResponse'; success?: boolean; matchIndex?: number }
   | ({ type: 'InstallSnapshotRequest'; done: boolean } & Snapshot)
   | { type: 'InstallSnapshotResponse'; lastIncludedIndex: number; done: boolean }
 )
 
 type Args = { v: string; j: string; newVoters: string[] }
-type Input = { server: string; action: string; args: Args; message?: Message; crash?: number }
+type Input = {
+  server: string
+  action: string
+  args: Args
+  message?: Required<Message>
+  crash?: number
+}
 
 /** Replaces all servers with new ones, and returns the response to init or reset. */
 const start = (cluster: Cluster): object => {
@@ -218,7 +241,7 @@ const start = (cluster: Cluster): object => {
 }
 
 /** Gives an input other than Restart to a server. */
-const give = async (server: Server, timers: Set<Timer>, input: Input): Promise<Accepted> => {
+const give = async (server: Server, timers: Set<Timer>, input: Input): Promise<unknown> => {
   const { action, args, message } = input
   if (action.startsWith('Handle') && message) return server.receive(message)
   switch (action) {
