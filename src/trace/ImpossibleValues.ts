@@ -79,7 +79,7 @@ export const countsFromZero = ({ lastLogIndex, commitIndex, lastApplied }: Posit
 export const isNegativeEmptyLog = (fields: Positions): boolean =>
   countsFromZero(fields) ||
   ((fields.lastLogTerm ?? fields.prevLogTerm) === -1 &&
-    (fields.lastLogIndex ?? fields.prevLogIndex ?? 0) <= 0)
+    (fields.lastLogIndex ?? fields.prevLogIndex ?? 0) === 0)
 
 /** The distance from 2^32 or 2^64 within which a value counts as a negative number that has wrapped. */
 const MAX_UNDERFLOW = 2 ** 16

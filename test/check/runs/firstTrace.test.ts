@@ -57,6 +57,20 @@ for (const [name, fields] of Object.entries(EMPTY_LOGS))
     t.notRegex(explanation, /--accept/)
   })
 
+test('-1 gets advice even if an earlier state has no index', async (t) => {
+  const lines = [{ currentTerm: 1 }, { lastLogIndex: -1 }].map((state) => ({ ...timeout, state }))
+  t.regex(await reportOn(traceOf(lines)), NEGATIVE)
+})
+
+test('a nextIndex that has fallen to 0 is not called a logging mistake', async (t) => {
+  const sent = [{ type: 'AppendEntriesRequest', dest: 's2', prevLogIndex: -1, prevLogTerm: -1 }]
+  const report = await reportOn(
+    traceOf([{ ...timeout, sent }], { servers: ['s1', 's2'], initialVoters: ['s1'] }),
+  )
+  t.regex(report, /conformance: deviates/)
+  t.notRegex(report, NEGATIVE)
+})
+
 test('-1 after a correct start is not called a logging mistake', async (t) => {
   const lines = [0, -1].map((lastLogIndex) => ({ ...timeout, state: { lastLogIndex } }))
   const report = await reportOn(traceOf(lines))
