@@ -118,6 +118,22 @@ test('a bug in every cluster is not blamed on the size that it shrinks to', asyn
   t.deepEqual(causesIn(stdout), [])
 })
 
+test('a cluster of one is also named if the Raft has membership changes', async (t) => {
+  const waits: Rules = {
+    AdvanceCommitIndex: (constants, s, args) =>
+      configurationUpTo(s, s.log.length).voters.length === 1
+        ? none
+        : AdvanceCommitIndex(constants, s, args),
+  }
+  const options = ['SingleServerChanges'] as const
+  const { stdout } = await fuzzOn(basic({ options, rules: waits }), [
+    ...firstIn(100),
+    '--seed',
+    '2',
+  ])
+  t.deepEqual(causesIn(summaryOf(stdout)), ['alone'], stdout)
+})
+
 test('a sole voter that has added another voter is not called a cluster of one', async (t) => {
   const options = ['JointConsensus'] as const
   const core = basic({ options })
