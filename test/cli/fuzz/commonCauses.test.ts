@@ -170,14 +170,22 @@ test('a refused command gets a next step, even from a sole voter', async (t) => 
   t.regex(stdout, /add ClientRequest to "mayDecline"/)
 })
 
-test("a sole voter's refused timer gets no advice on mayDecline", async (t) => {
-  const core = basic({ options: ['PreVote'] })
-  const { stdout } = await alone((line) =>
-    line.includes('BecomePreCandidate') ? '{"refused":"leader"}' : core(line),
-  )
-  t.regex(stdout, /report its state instead of refusing a timer/)
-  t.notRegex(stdout, /mayDecline/)
-})
+const FIRST_TIMERS: Readonly<Record<string, readonly OptionName[]>> = {
+  BecomePreCandidate: ['PreVote'],
+  LeaderContactLapsed: ['CheckQuorum', 'ReadIndex', 'LeaseRead'],
+}
+
+for (const [action, options] of Object.entries(FIRST_TIMERS))
+  test(`a sole voter that refuses ${action} is told to report its state`, async (t) => {
+    const core = basic({ options })
+    const { stdout } = await fuzzOn(
+      (line) => (line.includes(`"action":"${action}"`) ? '{"refused":"leader"}' : core(line)),
+      ['run.ndjson', '--fail-fast'],
+      traceOf({ servers: ['s1'], options }, { server: 's1', action }),
+    )
+    t.regex(stdout, /report its state instead of refusing a timer/)
+    t.notRegex(stdout, /mayDecline/)
+  })
 
 test('different digests get no advice on threads, which an adapter does not have', async (t) => {
   const core = basic()
