@@ -17,7 +17,7 @@ export interface FuzzFinding {
   readonly shrunkFrom?: number
   /** True if shrinking has shown that the failure needs a crash within a step. */
   readonly needsCrash?: boolean
-  /** True if the run ended with one voter before it was shrunk. A bug in any cluster may also shrink to one server. */
+  /** True if the original run ended with one voter. Shrinking can also reduce a larger cluster to one server. */
   readonly hadSoleVoter?: boolean
   /** True if replaying the run's inputs did not fail in the same way. */
   readonly isFlaky?: boolean
