@@ -24,7 +24,7 @@ interface AnyLine {
 }
 
 /** Returns a trace of s1, s2 and s3, with additional header fields. */
-export const traceOf = (lines: readonly AnyLine[], header: object = {}): string =>
+export const traceOf = (lines: readonly object[], header: object = {}): string =>
   [{ format: 'raft-trace', version: 1, servers: SERVERS, options: [], ...header }, ...lines]
     .map((line) => `${JSON.stringify(line)}\n`)
     .join('')
