@@ -1,26 +1,13 @@
 /** Tests the enumeration of crash points on the core, and on an independent Raft with separate writes. */
 import test from 'ava'
-import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import type { OptionName } from '../../../src/raft/Constants.ts'
 import type { AdapterEvent } from '../../fuzz/coreAdapter.ts'
-import { basic, fuzzOn, type FuzzOutput, type Responder, savedRun } from './fuzzOn.ts'
+import { basic, fuzzOn, type FuzzOutput, fuzzStaged, type Responder, savedRun } from './fuzzOn.ts'
 
-const PATIENT = ['--init-timeout', '600', '--response-timeout', '600']
-const CRASHES = ['--only', 'crashes', '--fail-fast', ...PATIENT]
-
-const fuzzStaged = (settings: string, ...flags: readonly string[]) =>
-  fuzzOn(
-    basic(),
-    [...CRASHES, ...flags],
-    {},
-    {
-      spawnAdapter: (_command, maxLineLength) =>
-        spawnAdapter(`${settings} python3 -B test/integrations/staged/adapter.py`, maxLineLength),
-    },
-  )
+const CRASHES = ['--only', 'crashes', '--fail-fast']
 
 test('a correct Raft is interrupted in every kind of step', async (t) => {
-  const { code, stdout } = await fuzzStaged('')
+  const { code, stdout } = await fuzzStaged('', CRASHES)
   t.is(code, 0, stdout)
   t.regex(
     stdout,
@@ -36,7 +23,7 @@ for (const [bug, rule, source] of [
   ['SnapshotTermNotSaved', 'TermMonotonicity', /install-over-.*new-term/],
 ] as const)
   test(`${bug} is found, and its shrunk run shows the restart`, async (t) => {
-    const { stdout, files } = await fuzzStaged(`STAGE=3 BUG=${bug}`, '--json')
+    const { stdout, files } = await fuzzStaged(`STAGE=3 BUG=${bug}`, [...CRASHES, '--json'])
     const [finding] = (JSON.parse(stdout) as FuzzOutput).findings
     t.is(finding?.name, rule)
     t.regex(finding?.source ?? '', source)
@@ -90,7 +77,7 @@ test('an adapter that never reports a write is told that its order of writes is 
 })
 
 test('an adapter without crash points is restarted, but interrupted in no step', async (t) => {
-  const { code, stdout } = await fuzzStaged('STAGE=2 CAN=none')
+  const { code, stdout } = await fuzzStaged('STAGE=2 CAN=none', CRASHES)
   t.is(code, 3)
   t.regex(stdout, /list "crash" in "can"[^]*crashes in +new-term, vote, append, truncation\n/)
 })

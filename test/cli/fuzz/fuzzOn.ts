@@ -1,3 +1,4 @@
+import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { main } from '../../../src/cli/program.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
@@ -52,11 +53,23 @@ export const fuzzOn = async (
   given: Readonly<Record<string, string>> = {},
   overrides: Partial<Io> = {},
 ) => {
-  const spawnAdapter = () => inMemoryAdapter(respond)
-  const { io, stdout, stderr, files } = specIo(given, { spawnAdapter, ...overrides })
+  const inMemory = { spawnAdapter: () => inMemoryAdapter(respond) }
+  const { io, stdout, stderr, files } = specIo(given, { ...inMemory, ...overrides })
   const code = await main(['fuzz', '--adapter', 'core', ...flags], io)
   return { code, stdout: stdout(), stderr: stderr(), files, io }
 }
+
+/** Runs `fuzz` on the Raft in test/integrations/staged, whose README lists the `settings`. */
+export const fuzzStaged = (settings: string, flags: readonly string[]) =>
+  fuzzOn(
+    basic(),
+    ['--init-timeout', '600', '--response-timeout', '600', ...flags],
+    {},
+    {
+      spawnAdapter: (_command, maxLineLength) =>
+        spawnAdapter(`${settings} python3 -B test/integrations/staged/adapter.py`, maxLineLength),
+    },
+  )
 
 /** Returns the flags for a search of at most `runs` runs, without the gallery. */
 export const searchOnly = (runs: number): readonly string[] => [

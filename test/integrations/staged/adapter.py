@@ -4,8 +4,10 @@ import json
 import os
 import sys
 
-from myraft import OPTIONS, Disk, Raft, give
+import designs
+from myraft import Disk, give
 
+Raft = getattr(designs, os.environ.get("DESIGN", "Raft"))
 REFUSED = os.environ.get("REFUSE", "").split()
 
 
@@ -58,17 +60,19 @@ class Cluster:
 
 
 def ready(init):
-    if set(init["options"]) - set(OPTIONS):
+    if set(init["options"]) - set(Raft.options):
         return dict(refused="not implemented")
     does = "UpdateTerm BecomeLeader AdvanceCommitIndex ApplyEntry RequestVote AppendEntries".split()
     may_decline = os.environ.get("DECLINE", "").split() + REFUSED
-    if "Compaction" in OPTIONS:
+    if "Compaction" in Raft.options:
         does.append("InstallSnapshot")
-    if "SingleServerChanges" in OPTIONS:
+    if "JointConsensus" in Raft.options:
+        does.append("AppendNewConfiguration")
+    if {"SingleServerChanges", "JointConsensus"} & set(Raft.options):
         does.append("StepDown")
-        may_decline += ["AddLearner", "RemoveLearner"]
+        may_decline += Raft.declines
     can = [] if os.environ.get("CAN") == "none" else ["crash", "shorten"]
-    return dict(ready=True, does=does, options=OPTIONS, can=can, mayDecline=may_decline)
+    return dict(ready=True, does=does, options=Raft.options, can=can, mayDecline=may_decline)
 
 
 def main():

@@ -7,6 +7,7 @@ import zlib
 BUGS = [
     "AsInTheLesson",  # Truncates after prevLogIndex instead of at the first conflict.
     "BatchTakesTail",  # The batch size follows the name, as in BatchTakesTail8.
+    "CatchUpSkipsJoint",
     "DenialResetsTimer",
     "HeartbeatKeepsTimer",
     "InstallClearsLogOnDisk",
@@ -18,6 +19,10 @@ BUGS = [
     "RecoveryTrimsOnlyInMemory",
     "RemovedLeaderCountsItself",
     "SameLengthOverwriteNotPersisted",
+    "SentSnapshotHasOldConfiguration",
+    "SentSnapshotHasOldContents",
+    "SentSnapshotHasOldTerm",
+    "SentSnapshotUncommitted",
     "SnapshotTakesLatestConfiguration",
     "SnapshotTermNotSaved",
     "TimerAsInTheLesson",  # A leader that steps down does not restart its election timer.
@@ -29,18 +34,18 @@ if BUG and BUG.rstrip(string.digits) not in BUGS:
 
 STAGE = int(os.environ.get("STAGE", 4))
 PERSISTS = os.environ.get("PERSIST") != "none"
-OPTIONS = ["Compaction", "SingleServerChanges"][: max(0, STAGE - 2)]
+CHANGES = ["AddServer", "RemoveServer", "AddLearner", "RemoveLearner", "ChangeConfiguration"]
 
 
-def configuration(voters):
-    return dict(voters=voters, newVoters=[], learners=[])
+def configuration(voters, new_voters=(), learners=()):
+    return dict(voters=voters, newVoters=list(new_voters), learners=list(learners))
 
 
 def snapshot(snap):
     return dict(
         lastIncludedIndex=snap["index"],
         lastIncludedTerm=snap["term"],
-        configuration=configuration(snap["voters"]),
+        configuration=snap["configuration"],
     )
 
 
@@ -48,14 +53,14 @@ class Disk:
     """Stable storage. Each write is atomic, and calls `wrote` once it is durable."""
 
     def __init__(self, voters):
-        self.initial_voters = sorted(voters)
+        self.initial = configuration(sorted(voters))
         self.wrote = lambda: None
         self.deleted = 0  # The number of truncated entries, which the vectors compare.
         self.erase()
 
     def erase(self):
         self.term, self.vote, self.entries = 0, None, {}
-        self.snap = dict(index=0, term=0, voters=self.initial_voters, machine=[None, 0])
+        self.snap = dict(index=0, term=0, configuration=self.initial, machine=[None, 0])
 
     def meta(self, term, vote):
         self.term, self.vote = term, vote
@@ -96,6 +101,9 @@ class Disk:
 class Raft:
     """One server. A method that takes an input returns False if it refuses the input."""
 
+    options = ["Compaction", "SingleServerChanges"][: max(0, STAGE - 2)]
+    declines = ["AddLearner", "RemoveLearner"]
+
     def __init__(self, me, disk, send):
         self.me, self.disk, self.out = me, disk, send
         self.term, self.vote, self.log, self.snap = disk.term, disk.vote, disk.log(), disk.snap
@@ -109,7 +117,7 @@ class Raft:
         if not PERSISTS:
             self.disk.erase()
         self.disk.recover()
-        return Raft(self.me, self.disk, self.out)
+        return type(self)(self.me, self.disk, self.out)
 
     @property
     def base(self):
@@ -118,6 +126,10 @@ class Raft:
     @property
     def last(self):
         return self.base + len(self.log)
+
+    @property
+    def configuration(self):
+        return self.configuration_at(self.last)
 
     @property
     def voters(self):
@@ -137,9 +149,12 @@ class Raft:
         """Returns the index of the last configuration entry up to `upto`, or 0."""
         return next((k for k in range(upto, self.base, -1) if "configuration" in self.entry(k)), 0)
 
-    def voters_at(self, upto):
+    def configuration_at(self, upto):
         k = self.change_index(upto)
-        return self.entry(k)["configuration"]["voters"] if k else self.snap["voters"]
+        return (self.entry(k) if k else self.snap)["configuration"]
+
+    def voters_at(self, upto):
+        return self.configuration_at(upto)["voters"]
 
     def quorum(self, ids):
         return 2 * len(set(ids) & set(self.voters)) > len(self.voters)
@@ -182,7 +197,7 @@ class Raft:
         if self.role == "Leader":
             uncommitted = range(self.last, self.commit, -1)
             self.commit = next(filter(self.can_commit, uncommitted), self.commit)
-            if self.me not in self.voters and self.change_index(self.last) <= self.commit:
+            if self.me not in self.voters and self.is_settled():
                 self.follow()
         while self.applied < self.commit:
             self.applied += 1
@@ -209,8 +224,7 @@ class Raft:
     def replicate(self, j, count=None):
         prev = self.next[j] - 1
         if prev < self.base:
-            machine = self.snap["machine"]
-            self.send("InstallSnapshotRequest", j, **snapshot(self.snap), done=True, note=machine)
+            self.send_snapshot(j, self.snap)
             return
         entries = self.log[prev - self.base :][:count]
         if BUG.startswith("BatchTakesTail"):
@@ -224,6 +238,9 @@ class Raft:
             leaderCommit=self.commit,
         )
 
+    def send_snapshot(self, j, snap):
+        self.send("InstallSnapshotRequest", j, **snapshot(snap), done=True, note=snap["machine"])
+
     def propose(self, **fields):
         if self.role != "Leader" or STAGE < 2:
             return False
@@ -235,21 +252,29 @@ class Raft:
         self.heartbeat()
         self.settle()
 
-    def change(self, j, add):
-        if self.change_index(self.last) > self.commit or self.term_at(self.commit) != self.term:
-            return False
-        new = sorted(set(self.voters) | {j} if add else set(self.voters) - {j})
-        if self.me not in self.voters or new in ([], self.voters):
+    def is_settled(self):
+        return self.change_index(self.last) <= self.commit
+
+    def may_change(self):
+        return self.is_settled() and self.term_at(self.commit) == self.term and self.me in self.voters
+
+    def change(self, action, args):
+        j, voters = args["j"], set(self.voters)
+        new = sorted(voters | {j} if action == "AddServer" else voters - {j})
+        if not self.may_change() or new in ([], self.voters):
             return False
         return self.propose(configuration=configuration(new))
+
+    def new_snapshot(self, k):
+        """Returns a snapshot of the state machine, which should have applied exactly `k` entries."""
+        members = self.configuration_at(self.last if BUG == "SnapshotTakesLatestConfiguration" else k)
+        return dict(index=k, term=self.term_at(k), configuration=members, machine=self.machine)
 
     def take_snapshot(self):
         k = self.applied
         if k <= self.base:
             return False
-        voters = self.voters if BUG == "SnapshotTakesLatestConfiguration" else self.voters_at(k)
-        snap = dict(index=k, term=self.term_at(k), voters=voters, machine=self.machine)
-        self.snap, self.log = snap, self.log[k - self.base :]
+        self.snap, self.log = self.new_snapshot(k), self.log[k - self.base :]
         self.disk.snapshot(self.snap)
 
     def receive(self, m):
@@ -339,14 +364,14 @@ class Raft:
             self.follow()
             self.reset_timer()
         if current and k > self.commit:
-            voters = self.snap["voters"]
+            members = self.snap["configuration"]
             if "configuration" in m and BUG != "InstallKeepsConfiguration":
-                voters = m["configuration"]["voters"]
+                members = m["configuration"]
             if BUG == "InstallDeletesLogFirst" and not self.holds(k, term):
                 self.disk.truncate(0)
             self.log = self.log[k - self.base :] if self.holds(k, term) else []
             self.machine = m["note"]
-            self.snap = dict(index=k, term=term, voters=voters, machine=self.machine)
+            self.snap = dict(index=k, term=term, configuration=members, machine=self.machine)
             self.commit = self.applied = k
             self.disk.snapshot(self.snap)
             if BUG == "InstallClearsLogOnDisk":
@@ -373,7 +398,7 @@ class Raft:
         if STAGE > 2:
             state["snapshot"] = snapshot(self.snap)
         if STAGE > 3:
-            state["configuration"] = configuration(self.voters)
+            state["configuration"] = self.configuration
         return state
 
 
@@ -390,6 +415,6 @@ def give(raft, event):
         return raft.heartbeat()
     if action == "TakeSnapshot":
         return raft.take_snapshot()
-    if action in ("AddServer", "RemoveServer"):
-        return raft.change(args["j"], add=action == "AddServer")
+    if action in CHANGES and action not in raft.declines:
+        return raft.change(action, args)
     return False

@@ -14,7 +14,7 @@ def restore(vector, send):
         snap = before["snapshot"]
         disk.snap.update(index=snap["lastIncludedIndex"], term=snap["lastIncludedTerm"])
         if "configuration" in snap:
-            disk.snap["voters"] = snap["configuration"]["voters"]
+            disk.snap["configuration"] = snap["configuration"]
     disk.append(disk.snap["index"] + 1, before["log"])
     raft = Raft(vector["server"], disk, send)
     raft.role, raft.votes = before["role"], set(before.get("votesGranted", []))
