@@ -41,6 +41,13 @@ test.serial('a Raft with pre-votes that reports its variables as they are passes
   t.regex(output, /options +PreVote/)
 })
 
+test.serial('so does one that never trusts a leader, with the same list of actions', async (t) => {
+  const code = TEXTBOOK.replace(' && !hearsFromLeader', '')
+  t.not(code, TEXTBOOK)
+  const { status, output } = await fuzz(t, code, '--runs', '10')
+  t.is(status, 0, output)
+})
+
 const BUGS = {
   'its votes into a new election': ['s.votesGranted = []', /violates ElectionQuorum/],
   'its matchIndex into a new term': ['s.matchIndex = everyServer(0)', /matchIndex-higher/],

@@ -112,14 +112,16 @@ static void server_commands(struct server *s, rjson *commands) {
 }
 
 // The remaining stubs are called only with the options that they name. With Compaction, add
-// "snapshot" to the state. Its lastIncludedIndex and lastIncludedTerm start at 0. With
-// membership changes, add "configuration". A configuration entry executes no command. If your
-// Raft uses a configuration only once it is applied, also list ConfigurationAppliedLate.
+// "snapshot" to the state. Its lastIncludedIndex and lastIncludedTerm start at 0. With membership
+// changes, add "configuration" to the state, and also to its snapshot and to each
+// InstallSnapshotRequest. A configuration entry executes no command. If your Raft uses a
+// configuration only once it is applied, also list ConfigurationAppliedLate.
 //
 // PreVote needs no further stub. During a pre-vote, report the role "PreCandidate", and the
 // pre-votes in "votesGranted". A PreVoteRequest has the next term, and so does a PreVoteResponse
-// that grants it. With PreVote or CheckQuorum, a follower trusts its leader until its election
-// timer fires. If yours does not, remove LeaderContactLapsed from the list of actions above.
+// that grants it. With PreVote or CheckQuorum, a follower may trust its leader until its election
+// timer fires. Only if a separate clock ends that trust, remove LeaderContactLapsed from the list
+// of actions above, and add a case below that advances this clock.
 
 // Takes a snapshot at lastApplied, and compacts the log (Compaction). Returns false if the server
 // rejects the request.
