@@ -3,7 +3,7 @@ import test from 'ava'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import { checkFiles } from '../check/RunCheck.ts'
-import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly } from './fuzzOn.ts'
+import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly, traceOf } from './fuzzOn.ts'
 
 const LEFTOVERS: Readonly<Record<string, (state: ObservedState, id: string) => ObservedState>> = {
   'votes outside an election': ({ role }, id) =>
@@ -45,6 +45,24 @@ for (const [name, state] of Object.entries(UNKNOWN_IDS))
       t.regex(stderr, /^the adapter failed: .* "2", expected one of s1.*use the ids from "init"/)
     }
   })
+
+test("an unknown server ID in a message's configuration is a deviation", async (t) => {
+  const core = basic({ options: ['SingleServerChanges'] })
+  const respond: Responder = (line) => core(line).replace(/("sent":.*?"voters":\[)/, '$1"2",')
+  const { code, stdout } = await fuzzOn(respond, firstIn(10))
+  t.is(code, 1)
+  t.regex(stdout, /AppendEntriesRequest\.entries-different/)
+})
+
+test("an unknown server ID in a trace's configuration is a deviation", async (t) => {
+  const state = { currentTerm: 1, commitIndex: 0, configuration }
+  const header = { servers: ['s1'], options: ['SingleServerChanges'] }
+  const { code, stdout } = await checkFiles(
+    traceOf(header, { server: 's1', action: 'Timeout', state, sent: [] }),
+  )
+  t.is(code, 1)
+  t.regex(stdout, /unexplained: Timeout\.configuration-different/)
+})
 
 test('a saved run can be replayed and checked if the digest has no lastApplied', async (t) => {
   const rules = mutants.find(({ name }) => name === 'VoteOfTheOldTermKept')?.replaces ?? {}
