@@ -113,6 +113,9 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Has no role for a pre-vote',
   'Names itself in `votedFor` during a pre-vote',
   'Starts each server as a cluster of one, which later joins the real cluster',
+  // test/check/productionDesigns.test.ts has traces for these.
+  'Makes a snapshot on demand for a follower, and does not store it',
+  'Lets a new server catch up before it is in any configuration',
   // The handwritten runs of every style have such deviations.
   'Deviates from the paper on purpose',
 ]
