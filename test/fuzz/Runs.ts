@@ -1,4 +1,4 @@
-/** Executes single runs of an adapter in memory. */
+/** Executes single runs of an adapter, by default in memory. */
 import * as E from 'fp-ts/lib/Either.js'
 import {
   executeRun,
@@ -16,7 +16,7 @@ import type { OptionName } from '../../src/raft/Constants.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { inMemoryAdapter } from './coreAdapter.ts'
 
-const specFor = createSpecCache(await raftSpecification())
+export const specFor = createSpecCache(await raftSpecification())
 
 export const harnessFor = (respond: (line: string) => string, policy: RunPolicy = {}): Harness => ({
   client: createClient(() => inMemoryAdapter(respond), { initTimeout: 1, responseTimeout: 1 }),
@@ -24,15 +24,18 @@ export const harnessFor = (respond: (line: string) => string, policy: RunPolicy 
   policy,
 })
 
-export const runOn = async (
-  respond: (line: string) => string,
-  plan: RunPlan,
-  policy: RunPolicy = {},
-): Promise<RunResult> => {
-  const run = await executeRun(harnessFor(respond, policy), plan)
+/** Executes a run, and throws if the adapter refuses the cluster or breaks the protocol. */
+export const runWith = async (harness: Harness, plan: RunPlan): Promise<RunResult> => {
+  const run = await executeRun(harness, plan)
   if (E.isLeft(run) || 'refused' in run.right) throw new Error(JSON.stringify(run))
   return run.right
 }
+
+export const runOn = (
+  respond: (line: string) => string,
+  plan: RunPlan,
+  policy: RunPolicy = {},
+): Promise<RunResult> => runWith(harnessFor(respond, policy), plan)
 
 /** Returns the plan that replays lines on three servers, without a recovery. */
 export const replayOf = (options: readonly OptionName[], lines: readonly TraceLine[]): RunPlan => ({

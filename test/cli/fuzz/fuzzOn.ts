@@ -59,7 +59,11 @@ export const fuzzOn = async (
   return { code, stdout: stdout(), stderr: stderr(), files, io }
 }
 
-/** Runs `fuzz` on the Raft in test/integrations/staged, whose README lists the `settings`. */
+/** Returns the command that starts the Raft in test/integrations/staged, whose README lists the `settings`. */
+export const stagedCommand = (settings: string): string =>
+  `${settings} python3 -B test/integrations/staged/adapter.py`
+
+/** Runs `fuzz` on the Raft that `stagedCommand` starts. */
 export const fuzzStaged = (settings: string, flags: readonly string[]) =>
   fuzzOn(
     basic(),
@@ -67,7 +71,7 @@ export const fuzzStaged = (settings: string, flags: readonly string[]) =>
     {},
     {
       spawnAdapter: (_command, maxLineLength) =>
-        spawnAdapter(`${settings} python3 -B test/integrations/staged/adapter.py`, maxLineLength),
+        spawnAdapter(stagedCommand(settings), maxLineLength),
     },
   )
 

@@ -1,7 +1,12 @@
 /** Runs `fuzz` on an independent Raft with the designs of production systems, and on bugs in those designs. */
 import test from 'ava'
+import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
+import { createClient } from '../../../src/fuzz/Client.ts'
+import { searchPlans } from '../../../src/fuzz/search/Plans.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { runWith, specFor } from '../../fuzz/Runs.ts'
 import { checkFiles } from '../check/RunCheck.ts'
-import { type FuzzOutput, fuzzStaged, savedRun } from './fuzzOn.ts'
+import { type FuzzOutput, fuzzStaged, savedRun, stagedCommand } from './fuzzOn.ts'
 
 const RUNS = ['--runs', '30']
 
@@ -18,6 +23,34 @@ for (const [design, deviation] of Object.entries(DESIGNS))
     t.is(code, 0, stdout)
     t.regex(stdout, new RegExp(`benign +.*${deviation}`))
   })
+
+/** Returns true if a line adds a learner, and commits and compacts that entry in the same step. */
+const compactsNewLearner = ({ action, state }: TraceLine): boolean =>
+  action === 'AddLearner' &&
+  state?.snapshot?.configuration?.learners?.length === 1 &&
+  state.log?.length === 0
+
+// The search rarely starts with one voter and servers to add, so this test gives every run such a cluster.
+test.serial('AutomaticSnapshots also passes in clusters that start with one voter', async (t) => {
+  const spawn = () => spawnAdapter(stagedCommand('DESIGN=AutomaticSnapshots'), 2 ** 20)
+  const client = createClient(spawn, { initTimeout: 600, responseTimeout: 600 })
+  t.teardown(client.close)
+  const required = ['SingleServerChanges', 'Compaction'] as const
+  const plans = searchPlans(1, { sizes: [2, 3, 4], features: new Map(), required }, new Map())
+  const lines: TraceLine[] = []
+  for (let k = 0; k < 60; k++) {
+    const plan = plans.next().value
+    const cluster = { ...plan.cluster, initialVoters: ['s1'] }
+    const run = await runWith({ client, specFor, policy: {} }, { ...plan, cluster })
+    t.deepEqual(
+      [run.failure, run.results?.conformance?.stop, run.hasRecovered],
+      [undefined, undefined, true],
+      `run ${k + 1}`,
+    )
+    lines.push(...run.lines)
+  }
+  t.true(lines.some(compactsNewLearner))
+})
 
 const firstFinding = async (design: string, bug: string) => {
   const flags = [...RUNS, '--fail-fast', '--json']
