@@ -62,11 +62,34 @@ for (const [name, deviation] of Object.entries(FAILING))
   })
 
 test('the digests that the report asks for let a snapshot made on demand pass', async (t) => {
-  t.regex((await checkText(read('snapshots/no-digests'))).stdout, /must log digests/)
+  t.regex(
+    (await checkText(read('snapshots/no-digests'))).stdout,
+    /must log lastApplied and digests/,
+  )
   const trace = edited('snapshots/no-digests', (lines) =>
     lines.map((line) => ({ ...line, digest: `after ${line.state?.lastApplied}` })),
   )
   t.like(await checkTrace(trace), { verdict: 'passed' })
+})
+
+test('a snapshot beyond lastApplied also fails if the leader does not log its sends', async (t) => {
+  const trace = edited('snapshots/ok-without-sent', (lines) =>
+    lines.map((line) =>
+      line.server === 's1' && line.state?.lastApplied === 3
+        ? { ...line, state: { ...line.state, lastApplied: 2 }, digest: 'd1' }
+        : line,
+    ),
+  )
+  t.deepEqual(failuresOf(await checkedRunOf(trace)), ['snapshot-unverified at 8'])
+})
+
+test('a snapshot beyond lastApplied also fails if the line that sends it omits lastApplied', async (t) => {
+  const trace = edited('snapshots/beyond-applied', (lines) =>
+    lines.map((line) =>
+      line.action === 'InstallSnapshot' ? { ...line, state: {}, digest: undefined } : line,
+    ),
+  )
+  t.deepEqual(failuresOf(await checkedRunOf(trace)), ['snapshot-unverified at 7'])
 })
 
 test('a snapshot that is made on demand has the sessions of its entries', async (t) => {

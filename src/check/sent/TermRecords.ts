@@ -12,6 +12,7 @@ import type { UndoLog } from '../UndoLog.ts'
 /** The highest values that one server may have had, or may have sent, in one term. */
 export interface TermRecord {
   readonly commitIndex: number
+  readonly lastApplied: number
   readonly readRound: number
   /** The last index that the server acknowledged, or -1 if it accepted no request of the leader. */
   readonly acknowledged: number
@@ -96,6 +97,7 @@ export const preVoterOf = ({ message = {} }: TraceLine, view: ServerView): strin
 /** The fields that only grow. */
 type Maximum =
   | 'commitIndex'
+  | 'lastApplied'
   | 'readRound'
   | 'acknowledged'
   | 'counted'
@@ -105,6 +107,7 @@ type Maximum =
 
 const EMPTY_RECORD: TermRecord = {
   commitIndex: 0,
+  lastApplied: 0,
   readRound: 0,
   acknowledged: -1,
   counted: 0,
@@ -189,6 +192,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     recordState: ({ server, state, view }, omitsSends) => {
       const record = recordOf(server, view.currentTerm)
       raise(record, 'commitIndex', view.commitIndex)
+      raise(record, 'lastApplied', view.lastApplied)
       raise(record, 'readRound', view.readRound)
       raiseCommit(server, view.commitIndex)
       if (record.lastIndex !== lastIndex(view)) undo.assign(record, 'lastIndex', lastIndex(view))
