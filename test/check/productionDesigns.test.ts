@@ -115,6 +115,34 @@ test('a snapshot that is made on demand has the sessions of its entries', async 
   t.deepEqual([await verdictWith(sessions), await verdictWith([])], ['passed', 'failed'])
 })
 
+test('a postponed joint change may add only servers that have caught up', async (t) => {
+  const failuresIf = async (newVoters: readonly string[], caughtUp: readonly string[]) => {
+    const noOp = { term: 1, value: null }
+    const joint = { term: 1, configuration: { voters: ['s1'], newVoters } }
+    const requests = caughtUp.map((id) => append(id, [0, 0], [noOp], 1))
+    const lines = [
+      act('s1', 'Timeout', { role: 'Leader', log: [noOp], commitIndex: 1 }),
+      {
+        ...act('s1', 'ChangeConfiguration', { log: [noOp] }, requests),
+        args: { newVoters: ['s1', ...caughtUp] },
+      },
+      ...requests.flatMap((request) => [
+        receive(request, [accepted(request, 1)]),
+        receive(accepted(request, 1), [], {
+          log: request === requests.at(-1) ? [noOp, joint] : [noOp],
+        }),
+      ]),
+    ]
+    const header = { initialVoters: ['s1'], options: ['LeaderNoOp', 'JointConsensus'] }
+    return failuresOf(await checkedRunOf(traceOf(lines, header)))
+  }
+  t.deepEqual(await failuresIf(['s1', 's2', 's3'], ['s2', 's3']), [])
+  for (const other of ['s3', 'unknown'])
+    t.deepEqual(await failuresIf(['s1', 's2', other], ['s2']), [
+      'entry-appended-without-cause at 5',
+    ])
+})
+
 test('a leader may append a postponed change in a later step with the same action', async (t) => {
   const trace = edited('catch-up/ok-joint', (lines) => {
     const [request, response] = [lines[1], lines[3]] as [TraceLine, TraceLine]
