@@ -1,5 +1,7 @@
 /** The file operations that the journal and the trace share. None follows a link that someone has planted. */
 import fs from 'node:fs'
+import { constants } from 'node:os'
+import * as t from 'io-ts'
 import { PRIVATE_MODE } from './Permissions.ts'
 
 export const IS_WINDOWS = process.platform === 'win32'
@@ -43,5 +45,23 @@ export const truncateUnlessLink = (path: string, length: number): void => {
     fs.ftruncateSync(fd, length)
   } finally {
     fs.closeSync(fd)
+  }
+}
+
+/** Node 20 has no name for EDQUOT, and gives it the code "Unknown system error -122" on Linux. */
+const quotaErrorCodec = t.type({ errno: t.literal(-constants.errno.EDQUOT) })
+const spaceErrorCodec = t.type({ code: t.keyof({ ENOSPC: null, EDQUOT: null }) })
+
+/** Returns true for an error of `appendText` that freeing space would cure. */
+export const isOutOfSpace = (error: unknown): boolean => spaceErrorCodec.is(error)
+
+/** Appends to an open file. An exceeded disk quota throws an error with the code EDQUOT. */
+export const appendText = (fd: number, text: string): void => {
+  try {
+    fs.appendFileSync(fd, text)
+  } catch (cause) {
+    if (!quotaErrorCodec.is(cause)) throw cause
+    const error = new Error('EDQUOT: disk quota exceeded, write', { cause })
+    throw Object.assign(error, { code: 'EDQUOT' })
   }
 }

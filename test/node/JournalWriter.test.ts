@@ -1,10 +1,11 @@
 /** Appends during a replacement, with a full disk at each of its writes. */
 import fs from 'node:fs'
+import { constants } from 'node:os'
 import { join } from 'node:path'
 import { mock } from 'node:test'
+import { getSystemErrorName } from 'node:util'
 import ava, { type ExecutionContext } from 'ava'
 import deepEqual from 'deep-eql'
-import * as E from 'fp-ts/lib/Either.js'
 import { createJournal, openJournal, readJournal } from '../../src/node/Journal.ts'
 import { scratchDirectory } from './Helpers.ts'
 
@@ -49,33 +50,44 @@ const skipWaiting = (): void => {
   })
 }
 
-test('a disk that fills up at any write costs only the replacement', async (t) => {
-  const full = Object.assign(new Error('no space'), { code: 'ENOSPC' })
-  const victims = new Set<string>()
-  for (let allowed = 0; ; allowed++) {
-    const { directory, path, counts, replaceUnderLoad } = newJournal(t)
-    skipWaiting()
-    let remaining = allowed
-    mock.method(fs, 'appendFileSync', (fd: number, line: string) => {
-      const temporary = fs.statSync(`${path}.new`, { throwIfNoEntry: false })
-      if (temporary === undefined || temporary.size === 0 || remaining-- > 0)
-        return real.appendFileSync(fd, line)
-      victims.add(fs.fstatSync(fd).ino === temporary.ino ? 'replacement' : 'append')
-      real.appendFileSync(fd, line.slice(0, 20))
-      throw full
-    })
-    const result = await replaceUnderLoad()
-    mock.restoreAll()
-    if (remaining >= 0) {
-      t.true(deepEqual(readJournal(path).changes, [...BASE, ...terms(counts.appended)]))
-      break
+/** Returns an error as Node builds it for a failed write. */
+const writeError = (name: 'ENOSPC' | 'EDQUOT') => {
+  const errno = -constants.errno[name]
+  const code = getSystemErrorName(errno)
+  return Object.assign(new Error(`${code}: write`), { errno, code })
+}
+
+for (const [limit, name] of [
+  ['a disk', 'ENOSPC'],
+  ['a quota', 'EDQUOT'],
+] as const)
+  test(`${limit} that fills up at any write costs only the replacement`, async (t) => {
+    const full = writeError(name)
+    const victims = new Set<string>()
+    for (let allowed = 0; ; allowed++) {
+      const { directory, path, counts, replaceUnderLoad } = newJournal(t)
+      skipWaiting()
+      let remaining = allowed
+      mock.method(fs, 'appendFileSync', (fd: number, line: string) => {
+        const temporary = fs.statSync(`${path}.new`, { throwIfNoEntry: false })
+        if (temporary === undefined || temporary.size === 0 || remaining-- > 0)
+          return real.appendFileSync(fd, line)
+        victims.add(fs.fstatSync(fd).ino === temporary.ino ? 'replacement' : 'append')
+        real.appendFileSync(fd, line.slice(0, 20))
+        throw full
+      })
+      const result = await replaceUnderLoad()
+      mock.restoreAll()
+      if (remaining >= 0) {
+        t.true(deepEqual(readJournal(path).changes, [...BASE, ...terms(counts.appended)]))
+        break
+      }
+      t.like(result, { left: { code: name } })
+      t.deepEqual(readJournal(path).changes, terms(counts.appended))
+      t.deepEqual(fs.readdirSync(directory), ['journal', 'lock'])
     }
-    t.deepEqual(result, E.left(full))
-    t.deepEqual(readJournal(path).changes, terms(counts.appended))
-    t.deepEqual(fs.readdirSync(directory), ['journal', 'lock'])
-  }
-  t.deepEqual(victims, new Set(['replacement', 'append']))
-})
+    t.deepEqual(victims, new Set(['replacement', 'append']))
+  })
 
 test('a canceled replacement leaves the old file in use', async (t) => {
   const { directory, path, counts, replaceUnderLoad } = newJournal(t)
