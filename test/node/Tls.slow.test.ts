@@ -106,9 +106,50 @@ test('an invalid key is rejected before the server starts', (t) => {
   t.throws(() => tcpTransport({ tls: { ...setUp(t).certify('s1'), key: 'not a key' } }))
 })
 
-test('an empty CA is rejected', (t) => {
-  const tls = { ...setUp(t).certify('s1'), ca: '' }
-  t.throws(() => tcpTransport({ tls }), { message: /^"tls.ca" is empty/ })
+test('an empty field is rejected, and so is a path in place of a certificate', (t) => {
+  const tls = setUp(t).certify('s1')
+  for (const field of ['ca', 'cert', 'key'])
+    for (const empty of ['', undefined, Buffer.alloc(0)])
+      t.throws(() => tcpTransport({ tls: { ...tls, [field]: empty } }), {
+        message: new RegExp(`^"tls.${field}" is empty; set it to`),
+      })
+  for (const field of ['ca', 'cert'])
+    t.throws(() => tcpTransport({ tls: { ...tls, [field]: 'certs/s1.pem' } }), {
+      message: new RegExp(`^"tls.${field}" has no certificate`),
+    })
+})
+
+test('an intermediate CA admits only its own certificates, with or without its root', async (t) => {
+  const { certify, listen } = setUp(t)
+  const by = (issuer: string) => ` -CA ${issuer}.pem -CAkey ${issuer}.key`
+  const { ca: root, cert: own } = certify('own')
+  const other = certify('other').cert
+  const [s1, s2] = [certify('s1', by('own')), certify('s2', by('own'))]
+  const byRoot = certify('s2')
+  const byOther = certify('s2', by('other'))
+  const withChain = { ...byOther, cert: byOther.cert + other }
+  /** Returns the first event at s1 when s2 dials it, and then the first one when it dials s2. */
+  const meet = async (ca: string, peer: typeof s2) => {
+    const events = []
+    for (const isDialed of [true, false]) {
+      const ours = await listen('s1', { ...s1, ca })
+      const theirs = await listen('s2', { ...peer, ca: own + other + root })
+      const [from, to] = isDialed ? [theirs, ours] : [ours, theirs]
+      const event = await eventually(() => {
+        from.transport.send(voteRequest({ source: from.id, dest: to.id }))
+        return ours.events[0] ?? theirs.events.find((each) => each.startsWith('message'))
+      })
+      events.push(event.split(' ')[0])
+    }
+    return events
+  }
+  for (const ca of [own, own + root, root + own]) {
+    t.deepEqual(await meet(ca, s2), ['message', 'message'])
+    for (const outsider of [byRoot, withChain])
+      t.deepEqual(await meet(ca, outsider), ['rejected', 'rejected'])
+  }
+  // A rotation lists both intermediate CAs.
+  t.deepEqual(await meet(own + other + root, byOther), ['message', 'message'])
 })
 
 for (const protocol of ['TCP', 'TLS']) {

@@ -1,6 +1,7 @@
 import dns from 'node:dns'
 import type { LookupFunction } from 'node:net'
 import { mock } from 'node:test'
+import tls from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
 import { tcpTransport } from '../../src/node/Node.ts'
 import { sharedLookup } from '../../src/node/sharedLookup.ts'
@@ -35,11 +36,17 @@ for (const [outcome, error, address] of [
     t.is(lookups.length, 1)
   })
 
+const [certificate = ''] = tls.rootCertificates
+
 for (const [protocol, settings] of [
   ['TCP', { trustNetwork: true }],
-  ['TLS', { tls: { ca: 'unused', cert: '', key: '' } }],
+  ['TLS', { tls: { ca: certificate, cert: certificate, key: 'unused' } }],
 ] as const)
   test.serial(`${protocol} connections queue only one lookup per host name`, async (t) => {
+    // No connection gets as far as a handshake, so the key need not be valid.
+    const context = tls.createSecureContext()
+    const createContext = mock.method(tls, 'createSecureContext', () => context)
+    t.teardown(() => createContext.mock.restore())
     const transport = tcpTransport({
       ...settings,
       redirect: (address) => (address.name === 's1' ? { ...address, port: 0 } : address),
