@@ -15,7 +15,9 @@ import { crc32 } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import { parse } from 'fp-ts/lib/Json.js'
 
-export const FORMAT = 'raft-journal 3'
+export const FORMAT = 'raft-journal 4'
+/** This format has neither a `journalId` nor `peers`. Opening a journal migrates it. */
+export const PREVIOUS_FORMAT = 'raft-journal 3'
 
 const FIELD_BYTES = 9
 const HEADER_BYTES = 4 * FIELD_BYTES

@@ -7,7 +7,6 @@
  * if the peer answers there first. A peer that was merely busy thus keeps its connection and its data.
  */
 import type { Socket } from 'node:net'
-import type { Message } from '../raft/Message.ts'
 
 const MIN_SILENCE_MS = 100
 /** An acknowledgment waits no longer than this, so that it precedes the idle timeout. */
@@ -27,21 +26,21 @@ export const acknowledgeData = (socket: Socket, silenceMs: number): void => {
   socket.once('data', () => setTimeout(acknowledge, delayMs).unref())
 }
 
-interface LinkSettings {
+interface LinkSettings<M> {
   /** The time after which an unacknowledged message or an unanswered connect counts as silence. */
   readonly silenceMs: number
   /** Opens a connection, and writes the handshake. */
   readonly dial: () => Socket
-  readonly write: (socket: Socket, message: Message) => void
+  readonly write: (socket: Socket, message: M) => void
   /** Called a while after the link has closed, when it is time to allow a new one. */
   readonly onClosed: () => void
 }
 
 /** Sends a message. Silence is detected here and needs no timer, because Raft keeps retrying. */
-export type PeerLink = (message: Message) => void
+export type PeerLink<M> = (message: M) => void
 
 /** Connects to a peer. */
-export const openLink = ({ silenceMs, dial, write, onClosed }: LinkSettings): PeerLink => {
+export const openLink = <M>({ silenceMs, dial, write, onClosed }: LinkSettings<M>): PeerLink<M> => {
   let waitingSinceMs: number | undefined
   let probe: { readonly socket: Socket; readonly sinceMs: number } | undefined
   const isOverdue = (sinceMs = Infinity): boolean =>
@@ -55,7 +54,7 @@ export const openLink = ({ silenceMs, dial, write, onClosed }: LinkSettings): Pe
   const mayProbe = (): boolean =>
     probe === undefined ||
     (isOverdue(probe.sinceMs) && (probe.socket.connecting || probe.socket.destroyed))
-  const startProbe = (message: Message): void => {
+  const startProbe = (message: M): void => {
     probe?.socket.destroy()
     const socket = dial()
     probe = { socket, sinceMs: performance.now() }

@@ -7,8 +7,7 @@ import fs from 'node:fs'
 import * as t from 'io-ts'
 import { type Configuration, stable } from '../raft/Configuration.ts'
 import { damageError, lockJournal, readJournal, releaseLock, storedIdentity } from './Journal.ts'
-import { copyJournal, writeJournal } from './JournalWriter.ts'
-import type { ServerIdentity } from './Storage.ts'
+import { copyJournal, type JournalHeader, writeJournal } from './JournalWriter.ts'
 
 /** The result of a recovery. */
 export interface RecoveryReport {
@@ -32,15 +31,15 @@ const rewrite = (
   edit: (
     old: ReturnType<typeof readJournal>,
     path: string,
-  ) => { readonly identity: ServerIdentity; readonly changes: readonly unknown[] },
+  ) => JournalHeader & { readonly changes: readonly unknown[] },
 ): RecoveryReport => {
   const { path, lockFd } = lockJournal(directory)
   try {
     const old = readJournal(path)
-    const { identity, changes } = edit(old, path)
+    const { identity, peers, changes } = edit(old, path)
     const backup = `${path}.backup-${randomUUID()}`
     copyJournal(path, backup)
-    writeJournal(path, identity, changes)
+    writeJournal(path, { identity, peers }, changes)
     return { backup, discardedBytes: fs.statSync(backup).size - old.length }
   } finally {
     releaseLock(lockFd)
@@ -99,6 +98,7 @@ export const forceNewCluster = (
     const initialVoters = [identity.id]
     return {
       identity: storedIdentity({ ...identity, cluster, initialVoters }),
+      peers: [],
       changes: changes.map((change) => withConfiguration(change, stable(initialVoters))),
     }
   })

@@ -1,7 +1,23 @@
 /** The interface between the runtime and the network. */
 import type { Message } from '../raft/Message.ts'
 import type { ServerId } from '../raft/Scalars.ts'
-import type { ServerIdentity } from './Storage.ts'
+import type { PeerJournal, ServerIdentity } from './Storage.ts'
+
+/**
+ * The journals that a server has heard of. A transport uses them to keep out a server that has lost its data
+ * and returned under its old id.
+ */
+export interface KnownJournals {
+  /** Call this before delivering anything from a peer's process. Returns the reason to refuse it, if any. */
+  readonly admit: (peer: ServerIdentity) => string | undefined
+  /**
+   * Returns the same list until it grows. Send it to every peer, even a refused one, before the first message
+   * to that peer's process, and again before the next message whenever it has grown.
+   */
+  readonly all: () => readonly PeerJournal[]
+  /** Takes the list of an admitted peer. Stops the server if the list has another journal for its own id. */
+  readonly learn: (journals: readonly PeerJournal[], from: ServerId) => void
+}
 
 /** The runtime's side of a transport. */
 export interface TransportListener {
@@ -18,6 +34,8 @@ export interface TransportListener {
    * valid message, and otherwise the problem, in which case the transport should disconnect the sender.
    */
   readonly receive: (value: unknown, from: ServerId) => string | undefined
+  /** The runtime always sets this. */
+  readonly journals?: KnownJournals
   /** Reports a problem that the server survives, such as a rejected connection. */
   readonly warn: (warning: string) => void
 }

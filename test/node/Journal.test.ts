@@ -77,9 +77,11 @@ const withByte = (bytes: Buffer, position: number, value: number): Buffer =>
 test('a journal recovers its identity and everything since the last replacement', async (t) => {
   const { directory } = await filledJournal(t)
   const journal = openJournal(directory)
+  const { journalId = '' } = journal.identity
+  t.regex(journalId, /^[\da-f-]{36}$/)
   t.deepEqual(
     [journal.identity, journal.recover()],
-    [{ ...identity, maxSessions: 4096, maxResponseBytes: 2048 }, RECORDS.flat()],
+    [{ ...identity, maxSessions: 4096, maxResponseBytes: 2048, journalId }, RECORDS.flat()],
   )
   t.throws(journal.recover, { message: /already used/ })
   await Promise.all([journal.close(), journal.close()])
@@ -260,7 +262,8 @@ test('a journal of another version is refused, and is not called corrupt', async
   const { directory, path } = await filledJournal(t)
   fs.writeFileSync(path, encodeRecord(noRecord, { format: 'raft-journal 9' }).line)
   t.throws(() => openJournal(directory), {
-    message: /:1: .*"raft-journal 9", but this version reads only "raft-journal 3". Start the/,
+    message:
+      /:1: .*"raft-journal 9", but this version reads only "raft-journal 4" and "raft-journal 3". Start the/,
   })
 })
 

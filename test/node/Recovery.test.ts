@@ -92,7 +92,7 @@ test('a survivor of a joint configuration founds a new cluster, which can grow',
   t.is(forceNewCluster(directory, { cluster: 'new' }).discardedBytes, 0)
   const { identity, close } = openJournal(directory)
   await close()
-  t.deepEqual(identity, {
+  t.like(identity, {
     cluster: 'new',
     id: 's1',
     initialVoters: ['s1'],

@@ -217,7 +217,10 @@ test('a server reads a message in pieces, responds after its identity, and recon
     term: 1,
     voteGranted: true,
   }
-  t.is(received.join(''), line({ protocolVersion: 1, ...identity }) + line(response))
+  t.is(
+    received.join(''),
+    line({ protocolVersion: 1, ...identity, takesJournals: true }) + line(response),
+  )
   accepted[0]?.destroy()
   const second = await eventually(() => {
     socket.write(line(voteRequest(ends)))
