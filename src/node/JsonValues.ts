@@ -8,12 +8,12 @@ import type { SteppedSearch } from './Steps.ts'
  * The depth at which a recursive codec overflows the stack depends on how far it has been optimized. A
  * fixed limit well below that depth keeps a snapshot readable by a process that has just started.
  */
-const MAX_DEPTH = 512
+export const MAX_DEPTH = 512
 /** The number of values that a search visits before it yields. */
 const VALUES_PER_STEP = 1000
 const MAX_PATH_KEYS = 20
 
-type Key = string | number
+export type Key = string | number
 export type Members = Record<Key, unknown>
 
 export const isObject = (value: unknown): value is Members =>
@@ -30,17 +30,18 @@ const isPlainObject = (value: unknown): value is Members => {
   )
 }
 
+/** Returns true for an array or a plain object, which JSON stores member by member. */
 export const isPlain = (value: unknown): value is Members =>
   Array.isArray(value) || isPlainObject(value)
 
 /** Without the test for an own property, a missing key such as "constructor" would have a value. */
-const memberOf = (parent: unknown, key: Key): unknown =>
+export const memberOf = (parent: unknown, key: Key): unknown =>
   isObject(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined
 
 const formatKey = (key: Key): string =>
   typeof key === 'string' && /^[a-z_$][\w$]*$/i.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`
 
-const formatPath = (keys: readonly Key[]): string =>
+export const formatPath = (keys: readonly Key[]): string =>
   keys.slice(0, MAX_PATH_KEYS).map(formatKey).join('').replace(/^\./, '') +
   (keys.length > MAX_PATH_KEYS ? '...' : '')
 
@@ -108,13 +109,21 @@ const tooDeep = (stack: readonly Frame[]): string => {
     : notJson(stack.slice(0, repeated), 'a circular reference')
 }
 
-/** Describes the first value that JSON cannot store. Its path begins with a key of `roots`. */
-export function* findNonJson(roots: Members): SteppedSearch {
+/**
+ * Describes the first value that JSON cannot store. Its path begins with a key of `roots`.
+ *
+ * @param convert returns the value to check in place of an object
+ */
+export function* findNonJson(
+  roots: Members,
+  convert?: (object: Members) => unknown,
+): SteppedSearch {
   const stack = [frameOf(roots)]
   let visited = 0
   for (let frame = advance(stack); frame !== undefined; frame = advance(stack)) {
     if (++visited % VALUES_PER_STEP === 0) yield
-    const value = frame.parent[keyOf(frame)]
+    const member = frame.parent[keyOf(frame)]
+    const value = convert !== undefined && isObject(member) ? convert(member) : member
     if (isScalar(value) || (value === undefined && frame.keys !== null)) continue
     if (!isPlain(value)) return notJson(stack, describe(value))
     if (Array.isArray(value) && hasNamedProperties(value))
@@ -125,9 +134,9 @@ export function* findNonJson(roots: Members): SteppedSearch {
   return undefined
 }
 
-/** Copies the arrays and objects of a value that has passed `findNonJson`. The copy is not frozen. */
+/** Copies a value that has passed `findNonJson`, as JSON would store it. The copy is not frozen. */
 export const copyJson = <A>(value: A): A => {
-  if (!isObject(value)) return value
+  if (!isObject(value)) return (value === 0 ? 0 : value) as A
   // A client's key "__proto__" can leave an array without its methods.
   if (Array.isArray(value)) return Array.from(value, copyJson) as A
   // A spread defines its keys, so a member named "__proto__" stays a member.
@@ -135,7 +144,7 @@ export const copyJson = <A>(value: A): A => {
   for (const key of Object.keys(copy)) {
     const member = copy[key]
     if (member === undefined) Reflect.deleteProperty(copy, key)
-    else if (isObject(member)) copy[key] = copyJson(member)
+    else if (isObject(member) || member === 0) copy[key] = copyJson(member)
   }
   // A dictionary without a prototype must not gain members such as "constructor".
   if (Object.getPrototypeOf(value) === null) Object.setPrototypeOf(copy, null)
@@ -143,13 +152,26 @@ export const copyJson = <A>(value: A): A => {
 }
 
 /** A place at which two values differ, with descriptions of both. */
-interface Difference {
+export interface Difference {
   readonly path: string
   readonly expected: string
   readonly actual: string
 }
 
-const hasSameShape = (expected: Members, actual: unknown): actual is Members =>
+export const differenceAt = (
+  keys: readonly Key[],
+  expected: unknown,
+  actual: unknown,
+): Difference => {
+  const isText = typeof expected === 'string' && typeof actual === 'string'
+  return {
+    path: formatPath(keys),
+    expected: describe(expected),
+    actual: isText ? 'another string' : describe(actual),
+  }
+}
+
+export const hasSameShape = (expected: Members, actual: unknown): actual is Members =>
   Array.isArray(expected)
     ? Array.isArray(actual) && actual.length === expected.length
     : isPlainObject(actual)
@@ -169,12 +191,7 @@ export function* findDifference(roots: Members, other: Members): SteppedSearch<D
       stack.push(frameOf(expected, actual))
       continue
     }
-    const isText = typeof expected === 'string' && typeof actual === 'string'
-    return {
-      path: formatPath(stack.map(keyOf)),
-      expected: describe(expected),
-      actual: isText ? 'another string' : describe(actual),
-    }
+    return differenceAt(stack.map(keyOf), expected, actual)
   }
   return undefined
 }

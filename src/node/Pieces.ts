@@ -4,6 +4,7 @@
  * itself too large appears as an empty array or object, which later pieces fill.
  */
 import * as t from 'io-ts'
+import { isPlain } from './JsonValues.ts'
 
 /** The keys that lead to an array or object, the members to add to it, and their estimated size. */
 interface Piece {
@@ -11,8 +12,6 @@ interface Piece {
   readonly members: object
   readonly size: number
 }
-
-type Container = Record<string, unknown>
 
 /** The size at which a piece ends, in estimated characters of JSON. A string is never divided. */
 const PIECE_SIZE = 1 << 20
@@ -23,18 +22,12 @@ const pieceCodec = t.type({
   members: t.union([t.UnknownArray, t.UnknownRecord]),
 })
 
-/** Returns true for an array or a plain object, which JSON stores member by member. */
-export const isContainer = (value: unknown): value is Container =>
-  typeof value === 'object' &&
-  value !== null &&
-  (Array.isArray(value) || (Object.getPrototypeOf(value) ?? Object.prototype) === Object.prototype)
-
 /** The containers that need pieces of their own: an object with its keys, or an array with undefined. */
 type LargeContainers = Map<unknown, readonly string[] | undefined>
 
 /** Estimates the size of a value. Stops at the size of a piece, and then adds the container to `large`. */
 const measure = (value: unknown, large: LargeContainers): number => {
-  if (!isContainer(value)) return SIZE_PER_VALUE + (typeof value === 'string' ? value.length : 0)
+  if (!isPlain(value)) return SIZE_PER_VALUE + (typeof value === 'string' ? value.length : 0)
   if (large.has(value)) return PIECE_SIZE
   const keys = Array.isArray(value) ? undefined : Object.keys(value)
   const count = keys?.length ?? Number(value['length'])
@@ -52,7 +45,7 @@ function* divide(
   path: readonly string[],
   large: LargeContainers,
 ): Generator<Piece> {
-  if (!isContainer(value)) return
+  if (!isPlain(value)) return
   const keys = large.get(value)
   const count = keys?.length ?? Number(value['length'])
   let entries: (readonly [string | number, unknown])[] = []
@@ -61,7 +54,7 @@ function* divide(
     const key = keys?.[k] ?? k
     const member = value[key]
     const memberSize = measure(member, large)
-    const isDivided = memberSize >= PIECE_SIZE && isContainer(member)
+    const isDivided = memberSize >= PIECE_SIZE && isPlain(member)
     const empty = Array.isArray(member) ? [] : {}
     entries.push([key, isDivided ? empty : member])
     size += (keys?.[k]?.length ?? 0) + (isDivided ? SIZE_PER_VALUE : memberSize)
@@ -83,10 +76,10 @@ export const addPiece = (list: unknown[], piece: unknown): boolean => {
   if (!pieceCodec.is(piece)) return false
   const { path, members } = piece
   const target = path.reduce<unknown>(
-    (parent, key) => (isContainer(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined),
+    (parent, key) => (isPlain(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined),
     list,
   )
-  if (!isContainer(target) || Array.isArray(target) !== Array.isArray(members)) return false
+  if (!isPlain(target) || Array.isArray(target) !== Array.isArray(members)) return false
   if (Array.isArray(target)) for (const member of Object.values(members)) target.push(member)
   // An assignment would lose a member named __proto__.
   else Object.defineProperties(target, Object.getOwnPropertyDescriptors<object>(members))

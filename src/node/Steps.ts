@@ -1,7 +1,10 @@
 /** Runs a search through a large value without pausing the server for long. */
 import { setImmediate } from 'node:timers/promises'
+import type { HostSettings } from '../host/Host.ts'
 
 export const MS_PER_TURN = 5
+/** A pause shorter than this can come from the garbage collector or the scheduler. */
+const LONG_PAUSE_MS = 250
 
 /** A task that yields between short steps, and returns what it has found, if anything. */
 export type SteppedSearch<A = string> = Generator<void, A | undefined>
@@ -32,4 +35,26 @@ export const runInTurns = async (
       if (next.done === true) return next.value
     } while (performance.now() < untilMs)
   }
+}
+
+/** The server that a task pauses. */
+export interface PauseContext {
+  readonly settings: HostSettings
+  readonly warn: (warning: string) => void
+}
+
+/** Runs a task that cannot be interrupted, and warns if it takes long enough to risk an election. */
+export const warnIfSlow = <A>(
+  { settings, warn }: PauseContext,
+  warning: string,
+  task: () => A,
+): A => {
+  const startMs = performance.now()
+  const result = task()
+  const limitMs = Math.max(LONG_PAUSE_MS, settings.electionTimeoutMs.least / 2)
+  if (performance.now() - startMs >= limitMs)
+    warn(
+      `processing the state paused the server for over ${limitMs} ms, which can cause an election. ${warning}`,
+    )
+  return result
 }

@@ -3,6 +3,7 @@
  * parts to skip, because the application may have frozen an object without its members.
  */
 import { isObject, isPlain, isScalar, type Members } from './JsonValues.ts'
+import { withoutLosses } from './withoutLosses.ts'
 
 /** A part with fewer values is visited every time that it moves. */
 const MIN_REMEMBERED_VALUES = 64
@@ -17,12 +18,18 @@ const MAX_SEARCHES = 16
 let remembered = new WeakSet<object>()
 /** The results of `freeze` that may contain a value that JSON cannot store. */
 const suspects = new WeakSet<object>()
+/** The parts that may contain a loss, at any depth: an undefined property or -0, which JSON changes. */
+const lossy = new WeakSet<object>()
+/** The results of `freeze` that may also have a loss in a part that is not in `lossy`. */
+const partlyMarked = new WeakSet<object>()
 
 /** The state of one call of `freeze`. */
 interface Walk {
   readonly later: Members[]
   /** True if a visited value is not JSON, or the previous state was suspect. */
   isSuspect: boolean
+  /** Increases at each loss, and at each lossy part that is skipped. */
+  losses: number
 }
 
 /** A client's key "__proto__" can put Object.prototype into a state. Freezing it would break the whole process. */
@@ -40,6 +47,7 @@ const visitArray = (array: unknown[], old: unknown, depth: number, walk: Walk): 
       walk.isSuspect = true
       return count + visitObject({ ...(array as object) }, old, depth, walk)
     }
+    if (Object.is(element, -0)) walk.losses++
     if (Object.is(element, olds[at]) || isScalar(element)) continue
     // Inserting or removing a row moves all later rows by the same distance.
     const mayHaveMoved = Object.isFrozen(element) && searches++ < MAX_SEARCHES
@@ -57,16 +65,19 @@ const visitObject = (object: Members, old: unknown, depth: number, walk: Walk): 
   for (const key of keys) {
     const member = object[key]
     if (isObject(member)) count += visit(member, olds?.[key], depth + 1, walk)
-    else if (!isScalar(member) && member !== undefined) walk.isSuspect = true
+    else if (member === undefined || Object.is(member, -0)) walk.losses++
+    else if (!isScalar(member)) walk.isSuspect = true
   }
   return count
 }
 
 const freezePart = (part: Members, old: unknown, depth: number, walk: Walk): number => {
+  const { losses } = walk
   const count = Array.isArray(part)
     ? visitArray(part, old, depth, walk)
     : visitObject(part, old, depth, walk)
   Object.freeze(part)
+  if (walk.losses > losses) lossy.add(part)
   return count
 }
 
@@ -77,7 +88,11 @@ const visit = (value: unknown, old: unknown, depth: number, walk: Walk): number 
     walk.isSuspect = true
     return 0
   }
-  if (remembered.has(value) || isPrototype(value)) return 0
+  if (isPrototype(value)) return 0
+  if (remembered.has(value)) {
+    if (lossy.has(value)) walk.losses++
+    return 0
+  }
   if (depth < MAX_RECURSION) {
     const least = Object.isFrozen(value) ? MIN_REMEMBERED_VALUES : MIN_REMEMBERED_NEW_VALUES
     const count = freezePart(value, old, depth, walk)
@@ -107,9 +122,35 @@ export const clearSuspicion = (state: unknown): void => {
  */
 export const freeze = <A>(value: A, old?: unknown): A => {
   if (!isObject(value)) return value
-  const walk: Walk = { later: [], isSuspect: isSuspect(old) }
+  const walk: Walk = { later: [], isSuspect: isSuspect(old), losses: 0 }
   visit(value, old, 0, walk)
+  const { losses } = walk
   for (const part of walk.later) freezePart(part, undefined, 0, walk)
   if (walk.isSuspect) suspects.add(value)
+  // The parents of a part that was left for later are done by now, and must not be remembered as free of losses.
+  const hasDeepLoss = walk.losses > losses
+  if (hasDeepLoss) remembered = new WeakSet()
+  if (hasDeepLoss || (isObject(old) && lossy.has(old))) {
+    lossy.add(value)
+    partlyMarked.add(value)
+  }
+  return value
+}
+
+/**
+ * Returns a result of `freeze` as a snapshot would restore it: without undefined properties, and with 0 for -0.
+ * It copies and freezes only the parts that change.
+ *
+ * @param old an earlier result of this function, as for `freeze`
+ */
+export const asStored = <A>(value: A, old?: unknown): A => {
+  if (!isObject(value)) return withoutLosses(value)
+  if (!lossy.has(value)) return value
+  const stored = withoutLosses(
+    value,
+    partlyMarked.has(value) ? undefined : (part) => lossy.has(part),
+  )
+  if (stored !== value) return freeze(stored, old)
+  lossy.delete(value)
   return value
 }

@@ -10,7 +10,7 @@ import { eventually, ignoreWarning, memoryNetwork, memoryStorage, onLeader } fro
 const { electionTimeoutMs, heartbeatMs } = runtimeTuning()
 
 /** Returns a cluster of two servers, neither of which has started. Only s1 is slow, and can time out. */
-const createCluster = (t: ExecutionContext) => {
+const createCluster = (t: ExecutionContext, checkCommands = true) => {
   const clock = { nowMs: 0 }
   performance.now = () => clock.nowMs
   t.teardown(() => void Reflect.deleteProperty(performance, 'now'))
@@ -38,6 +38,7 @@ const createCluster = (t: ExecutionContext) => {
         },
       },
       electionTimeoutMs: isSlow ? electionTimeoutMs.least : 3_600_000,
+      checkCommands,
       trace: '',
       warn: ignoreWarning,
     })
@@ -48,19 +49,23 @@ const createCluster = (t: ExecutionContext) => {
 }
 
 for (const applyMs of [8, 100]) {
-  test.serial(`a leader sends heartbeats while it applies commands of ${applyMs} ms`, async (t) => {
-    const { clock, start, sendTimesMs } = createCluster(t)
-    const [leader] = await Promise.all([start('s1'), start('s2')])
-    clock.nowMs += electionTimeoutMs.most
-    await onLeader([leader], (node) => node.read())
-    // The instant commands would mislead a limit that is estimated from earlier ones.
-    const commands = Array.from({ length: 400 }, (_, k) => (k < 200 ? 0 : applyMs))
-    const results = await Promise.all(commands.map((command) => leader.propose(command)))
-    const gapsMs = sendTimesMs.map((timeMs, k) => (sendTimesMs[k + 1] ?? clock.nowMs) - timeMs)
-    t.true(Math.max(...gapsMs) <= heartbeatMs + 2 * applyMs)
-    t.true(results.every(E.isRight))
-    t.like(await leader.status(), { role: 'Leader', term: 1, lastApplied: 401 })
-  })
+  for (const calls of [1, 2])
+    test.serial(
+      `a leader sends heartbeats while it applies commands with ${calls} × ${applyMs} ms`,
+      async (t) => {
+        const { clock, start, sendTimesMs } = createCluster(t, calls === 2)
+        const [leader] = await Promise.all([start('s1'), start('s2')])
+        clock.nowMs += electionTimeoutMs.most
+        await onLeader([leader], (node) => node.read())
+        // The instant commands would mislead a limit that is estimated from earlier ones.
+        const commands = Array.from({ length: 400 }, (_, k) => (k < 200 ? 0 : applyMs))
+        const results = await Promise.all(commands.map((command) => leader.propose(command)))
+        const gapsMs = sendTimesMs.map((timeMs, k) => (sendTimesMs[k + 1] ?? clock.nowMs) - timeMs)
+        t.true(Math.max(...gapsMs) <= heartbeatMs + 2 * calls * applyMs)
+        t.true(results.every(E.isRight))
+        t.like(await leader.status(), { role: 'Leader', term: 1, lastApplied: 401 })
+      },
+    )
 
   test.serial(
     `a follower acknowledges commands of ${applyMs} ms before it has applied them`,

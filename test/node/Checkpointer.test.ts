@@ -1,5 +1,6 @@
 /** When a server writes its state, and what it recovers if it has not written it yet. */
 import { mock } from 'node:test'
+import { isProxy } from 'node:util/types'
 import ava, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
@@ -120,8 +121,8 @@ test('the interval between checkpoints grows with the state, and shrinks with th
 test('a restart replays only about a second of slow commands', async (t) => {
   const storage = memoryStorage(identity)
   const apply: Rows['apply'] = (state, command) => {
-    // Ignore the extra calls on a copy, which only the first entries of a cluster get.
-    if (Object.isFrozen(state)) advance(command)
+    // Ignore the leader's second call, which gets a view of the state.
+    if (!isProxy(state)) advance(command)
     return { state, response: 0 }
   }
   const { node } = await start(t, storage, { ...rows, apply }, 10_000)
@@ -134,7 +135,7 @@ test('a restart replays only about a second of slow commands', async (t) => {
   mock.restoreAll()
   const replayed: number[] = []
   const record: Rows['apply'] = (state, command) => {
-    if (Object.isFrozen(state)) replayed.push(command)
+    replayed.push(command)
     return { state, response: 0 }
   }
   await start(t, storage, { ...rows, apply: record }, 10_000)

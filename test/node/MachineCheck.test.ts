@@ -1,11 +1,10 @@
 /** A faulty state machine is reported, and damages neither the storage nor a follower. */
 import assert from 'node:assert/strict'
 import { setTimeout } from 'node:timers/promises'
-import { runInNewContext } from 'node:vm'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
-import { FIRST_ENTRIES } from '../../src/node/MachineCheck.ts'
+import { FIRST_ENTRIES } from '../../src/node/EntryChecks.ts'
 import { type StableStorage, startNode, type StateMachine } from '../../src/node/Node.ts'
 import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
@@ -125,40 +124,6 @@ for (const [machine, command, message] of [
       warnings.map((warning) => warning.slice(0, expected.length)),
       [expected],
     )
-  })
-
-const sloppyApply = runInNewContext(
-  '(state) => { state[1][0].balance++; return { state, response: [] } }',
-) as Machine['apply']
-
-const catchingApply: Machine['apply'] = (state) => {
-  E.tryCatch(() => account(state).balance++, E.toError)
-  return { state, response: [] }
-}
-
-for (const [manner, apply] of [
-  ['in strict mode', bankOf().apply],
-  ['outside strict mode', sloppyApply],
-  ['and catches exceptions', catchingApply],
-] as const)
-  test(`the first command fails if apply modifies its state ${manner}`, async (t) => {
-    const { node } = await start(t, { ...bankOf(), apply })
-    t.like(await node.propose('deposit in place'), { left: { _tag: 'OutcomeUnknown' } })
-    await t.throwsAsync(node.stopped, {
-      message: /entry 2: state\[1\]\[0\].balance was modified in place: it was 0, and is now 1/,
-    })
-  })
-
-for (const [outcome, applyToCopy] of [
-  ['result', (state: Bank) => ({ state, response: [1] })],
-  ['exception', () => assert.fail()],
-] as const)
-  test(`the ${outcome} of apply on a copy of the state is discarded`, async (t) => {
-    const apply: Machine['apply'] = (state, command) =>
-      Object.isFrozen(state) ? bankOf().apply(state, command) : applyToCopy(state)
-    const { node, read } = await start(t, { ...bankOf(), apply })
-    t.deepEqual(await node.propose('deposit'), E.right([0]))
-    t.is(account(await read()).balance, 1)
   })
 
 test('a server does not start with an initial state that JSON cannot store', async (t) => {

@@ -1,4 +1,4 @@
-/** The tutorial's unit test finds the writes that a frozen state loses without an error. */
+/** The guide's unit test finds the writes that a frozen state loses without an error. */
 import { createRequire } from 'node:module'
 import { runInThisContext } from 'node:vm'
 import test from 'ava'

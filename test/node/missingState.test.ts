@@ -2,7 +2,7 @@
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
-import { FIRST_ENTRIES } from '../../src/node/MachineCheck.ts'
+import { FIRST_ENTRIES } from '../../src/node/EntryChecks.ts'
 import { startNode, type StateMachine } from '../../src/node/Node.ts'
 import type { Json } from '../../src/raft/EncodedMachine.ts'
 import { defaultMaxResponseBytes } from '../../src/raft/TypedMachine.ts'

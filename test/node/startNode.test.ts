@@ -102,7 +102,7 @@ test('a session executes a command once, even across a snapshot and a restart', 
 test('an invalid request is not submitted', async (t) => {
   const node = await startLeader(t)
   const propose = (command: unknown) => node.propose(command as number)
-  t.deepEqual(await propose(NaN), invalid("the command's JSON encoding is not number"))
+  t.deepEqual(await propose('1'), invalid("the command's JSON encoding is not number"))
   t.deepEqual(await propose(1n), invalid('the command is not a JSON value'))
   t.deepEqual(await propose(undefined), invalid('the command is not a JSON value'))
   t.deepEqual(

@@ -6,7 +6,7 @@ import * as R from 'fp-ts/lib/Record.js'
 import * as S from 'fp-ts/lib/string.js'
 import { produce } from 'immer'
 import * as io from 'io-ts'
-import { FIRST_ENTRIES } from '../../src/node/MachineCheck.ts'
+import { FIRST_ENTRIES } from '../../src/node/EntryChecks.ts'
 import { startNode } from '../../src/node/Node.ts'
 import { eventually, memoryNetwork, memoryStorage, onLeader } from './Helpers.ts'
 
