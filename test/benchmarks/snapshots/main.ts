@@ -10,6 +10,7 @@ import {
 } from '../../../scripts/running/CommandLine.ts'
 import { count } from '../../../src/report/Format.ts'
 import { withTableCluster } from '../../long/table/Cluster.ts'
+import { compareChecking } from './compareChecking.ts'
 import { compareFreezing } from './compareFreezing.ts'
 import { measureLargeState } from './LargeState.ts'
 
@@ -20,7 +21,7 @@ Measures three processes with the default settings. With a large state, they tak
 server joins, and a follower restarts from the journal that its second snapshot replaced.
 Exits with 1 if this checkout has an election or a failed write, or the server does not join.
 
-Every run first measures the CPU time that freezing adds to a command.
+Every run first measures the cost of freezing states, and that of checking commands.
 
   --megabytes N     The size of the large state, or 0 to omit that run (default: 100)
   --rounds N        The runs that measure throughput with an empty state (default: 5)
@@ -122,6 +123,8 @@ export const main = async (args: readonly string[]): Promise<number> => {
     const megabytes = parseIntegerOption('megabytes', values.megabytes, 0)
     const rounds = parseIntegerOption('rounds', values.rounds, 0)
     compareFreezing()
+    printLine('')
+    await compareChecking()
     const passed = megabytes === 0 || (await compareLargeState(megabytes, values.baseline))
     if (rounds > 0) await compareThroughput(rounds, values.baseline)
     return passed ? 0 : 1
