@@ -23,8 +23,6 @@ const certificatesIn = (pem: unknown): readonly X509Certificate[] =>
 const isIssuedBy = (subject: X509Certificate, issuer: X509Certificate): boolean =>
   subject.checkIssued(issuer) && subject.verify(issuer.publicKey)
 
-const isRoot = (certificate: X509Certificate): boolean => isIssuedBy(certificate, certificate)
-
 /** Returns the CAs above the first one in `cas` that the server's own chain reaches. */
 const findHigherCas = (
   chain: readonly X509Certificate[],
@@ -40,12 +38,16 @@ const findHigherCas = (
   return reached
 }
 
+const isCurrent = ({ validFrom, validTo }: X509Certificate): boolean =>
+  Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo)
+
 /**
  * Returns a CA in a form at which OpenSSL lets a chain end. Without trust settings, only a root is such a CA.
- * Node's `allowPartialTrustChain` would do the same, but `tls.createServer` ignores that option.
+ * Node's `allowPartialTrustChain` would do the same, but `tls.createServer` ignores that option. OpenSSL does not
+ * check the dates of a CA that has trust settings, so an expired one gets none.
  */
-const asTrustAnchor = (ca: X509Certificate): string => {
-  if (isRoot(ca)) return ca.toString()
+const asTrustAnchor = (ca: X509Certificate, roots: ReadonlySet<X509Certificate>): string => {
+  if (roots.has(ca) || !isCurrent(ca)) return ca.toString()
   const base64 = Buffer.concat([ca.raw, TRUST_SETTINGS]).toString('base64')
   const lines = base64.match(/.{1,64}/g) ?? []
   return [
@@ -56,12 +58,13 @@ const asTrustAnchor = (ca: X509Certificate): string => {
 }
 
 /**
- * Returns the credentials to pass to Node. If the server's own CA is an intermediate one, the CAs above it are
- * left out. Otherwise, a file that ends with a company's root would admit every certificate of that company.
+ * Returns a function that gives the credentials to pass to Node now. If the server's own CA is an intermediate
+ * one, the CAs above it are left out. Otherwise, a file that ends with a company's root would admit every
+ * certificate of that company.
  *
  * @throws Error if a field is empty or invalid
  */
-export const prepareCredentials = (given: TlsCredentials): TlsCredentials => {
+export const prepareCredentials = (given: TlsCredentials): (() => TlsCredentials) => {
   // Node treats an empty field as absent, so it would trust its default CAs or present no certificate.
   for (const field of ['ca', 'cert', 'key'] as const)
     if (!given[field] || given[field].length === 0)
@@ -72,9 +75,41 @@ export const prepareCredentials = (given: TlsCredentials): TlsCredentials => {
     throw new Error(`"tls.${field}" has no certificate; set it to ${CONTENTS[field]}, as PEM text`)
   }
   const higher = findHigherCas(chain, cas)
-  const anchors = cas.filter((ca) => !higher.has(ca)).map(asTrustAnchor)
-  const credentials = { ...given, ca: anchors.join('') }
+  const trusted = cas.filter((ca) => !higher.has(ca))
+  const roots = new Set(trusted.filter((ca) => isIssuedBy(ca, ca)))
+  const credentials = (): TlsCredentials => ({
+    ...given,
+    ca: trusted.map((ca) => asTrustAnchor(ca, roots)).join(''),
+  })
   // Report a bad key now, before the server opens its storage.
-  tls.createSecureContext(credentials)
+  tls.createSecureContext(credentials())
   return credentials
+}
+
+/** Creates a server that requires a certificate, and that stops trusting a CA when it expires. */
+export const createTlsServer = (credentials: () => TlsCredentials): tls.Server => {
+  let used = credentials()
+  const server = tls.createServer({ ...used, requestCert: true, rejectUnauthorized: true })
+  return server.prependListener('connection', () => {
+    const current = credentials()
+    if (current.ca !== used.ca) server.setSecureContext((used = current))
+  })
+}
+
+const UNKNOWN_ISSUER =
+  'Its issuer must be in "tls.ca" and must not have expired. The CAs above this server\'s own CA do not count.'
+
+/** The next step for each of OpenSSL's reasons to reject a certificate that does not suggest one. */
+const ADVICE = new Map<unknown, string>([
+  ['SELF_SIGNED_CERT_IN_CHAIN', UNKNOWN_ISSUER],
+  ['UNABLE_TO_GET_ISSUER_CERT', UNKNOWN_ISSUER],
+  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', UNKNOWN_ISSUER],
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', UNKNOWN_ISSUER],
+  ['INVALID_PURPOSE', 'Issue it for both serverAuth and clientAuth.'],
+])
+
+/** Returns the reason that a socket rejected its peer's certificate, followed by any advice. */
+export const withAdvice = (reason: string, { authorizationError }: tls.TLSSocket): string => {
+  const advice = ADVICE.get(authorizationError)
+  return advice === undefined ? reason : `${reason}. ${advice}`
 }

@@ -152,6 +152,30 @@ test('an intermediate CA admits only its own certificates, with or without its r
   t.deepEqual(await meet(own + other + root, byOther), ['message', 'message'])
 })
 
+test.serial(
+  'an intermediate CA that expires is no longer trusted, whichever end dials',
+  async (t) => {
+    const { certify, listen } = setUp(t)
+    const { ca: root, cert: own } = certify('own', ' -CA ca.pem -CAkey ca.key -days 1')
+    const start = (name: string) =>
+      listen(name, { ...certify(name, ' -CA own.pem -CAkey own.key'), ca: own + root })
+    const [s1, s2] = [await start('s1'), await start('s2')]
+    const inTwoDays = Date.now() + 2 * 86_400_000
+    mock.method(Date, 'now', () => inTwoDays)
+    t.teardown(() => mock.reset())
+    const warningAt = (from: typeof s1, to: typeof s1, observer: typeof s1, pattern: RegExp) =>
+      eventually(() => {
+        from.transport.send(voteRequest({ source: from.id, dest: to.id }))
+        return observer.events.find((event) => pattern.test(event))
+      })
+    const advice = /Its issuer must be in "tls.ca" and must not have expired/
+    t.regex(await warningAt(s2, s1, s2, /./), advice)
+    // This peer trusts the root, so it gets as far as presenting its certificate.
+    const peer = await listen('s3', { ...certify('s3', ' -CA own.pem -CAkey own.key'), ca: root })
+    t.regex(await warningAt(peer, s1, s1, /^(message|rejected)/), advice)
+  },
+)
+
 for (const protocol of ['TCP', 'TLS']) {
   const startPair = (t: ExecutionContext) => {
     const { certify, listen } = setUp(t)
