@@ -8,8 +8,8 @@ import type { EncodedMachine, Json } from '../raft/EncodedMachine.ts'
 import { findDisagreement } from './findDisagreement.ts'
 import { isSuspect } from './freeze.ts'
 import { copyJson, findDifference, findNonJson, formatPath } from './JsonValues.ts'
-import { stateFor } from './MachineCheck.ts'
-import { createViews, type StateViews } from './StateViews.ts'
+import { CHEAP_STEPS, stateFor } from './MachineCheck.ts'
+import { createViewCache, type StateViews } from './StateViews.ts'
 import { type PauseContext, runAtOnce, warnIfSlow } from './Steps.ts'
 import { withSkewedClock, withViewSupport } from './TrialBuiltIns.ts'
 
@@ -21,7 +21,7 @@ interface Check {
   readonly state: Json
   readonly views: StateViews
   /** Applies the command to the state or to a stand-in for it. */
-  readonly call: (state: unknown) => Outcome
+  readonly call: (state: Json) => ReturnType<Apply>
 }
 
 const writeError = (path: string): Error =>
@@ -29,10 +29,19 @@ const writeError = (path: string): Error =>
     `${path} was modified in place. The state is frozen, so that write would be lost. Copy the parts that you change`,
   )
 
-/** Applies the command to a copy of the whole state, and throws if that modifies the copy. */
-const tryOnCopy = ({ state, call }: Check): Outcome => {
+/**
+ * Applies a command to a copy of the whole state, and throws if that modifies the copy. Returns undefined if the
+ * state is not JSON, or takes more than `maxSteps` to search.
+ */
+export const tryOnCopy = <A>(
+  state: Json,
+  call: (copy: Json) => A,
+  maxSteps = Infinity,
+): E.Either<Error, A> | undefined => {
+  const search = runAtOnce(findNonJson({ state }), maxSteps)
+  if (search.found !== undefined || search.steps > maxSteps) return undefined
   const copy = copyJson(state)
-  const outcome = call(copy)
+  const outcome = E.tryCatch(() => call(copy), E.toError)
   const { found } = runAtOnce(findDifference({ state }, { state: copy }))
   if (found !== undefined) throw writeError(found.path)
   return outcome
@@ -41,12 +50,14 @@ const tryOnCopy = ({ state, call }: Check): Outcome => {
 /** Runs a trial, and throws if it writes to the state. */
 const runTrial = (check: Check): Outcome => {
   const { state, views, call } = check
-  const outcome = withViewSupport(views.partOf, () => call(views.viewOf(state)))
-  const written = views.findWrite()
+  const outcome = E.tryCatch(
+    () => withViewSupport(views.partOf, () => call(views.viewOf(state) as Json)),
+    E.toError,
+  )
+  const written = views.takeWrite(state)
   if (written !== undefined) throw writeError(formatPath(['state', ...written]))
   // Native code, such as `v8.serialize`, rejects a view, and the writes after that call would go unnoticed.
-  const needsCopy = E.isLeft(outcome) && runAtOnce(findNonJson({ state })).found === undefined
-  return needsCopy ? tryOnCopy(check) : outcome
+  return E.isLeft(outcome) ? (tryOnCopy(state, call) ?? outcome) : outcome
 }
 
 /** Describes how two outcomes differ, if they do. */
@@ -63,17 +74,26 @@ const compare = ({ views }: Check, first: Outcome, second: Outcome): string | un
 
 /** Throws if `apply` writes to the state, or if it does not repeat `outcome`. */
 const checkCommand = (check: Check, outcome: Outcome): void => {
+  const { state, call } = check
   const trial = withSkewedClock(() => runTrial(check))
   if (compare(check, outcome, trial) === undefined) return
   // A correct machine can tell a view from its part, as in `row === EMPTY_ROW`, so compare like with like. A
   // suspect state may hold a Map, which another call on that state would modify again.
   const difference =
     compare(check, trial, runTrial(check)) ??
-    (isSuspect(check.state) ? undefined : compare(check, outcome, check.call(check.state)))
-  if (difference === undefined) return
+    (isSuspect(state)
+      ? undefined
+      : compare(
+          check,
+          outcome,
+          E.tryCatch(() => call(state), E.toError),
+        ))
+  // The trial may have taken another branch than the one with a write, because it caught a native error.
+  if (difference === undefined) return void tryOnCopy(state, call, CHEAP_STEPS)
   throw new Error(
     `two calls with the same state and command disagree: ${difference}. ` +
-      'Put timestamps and random values in the command',
+      'Put timestamps and random values in the command. The servers may now have different states, in ' +
+      'which case you must replace all but one',
   )
 }
 
@@ -84,14 +104,17 @@ const SLOW_CHECK = 'Make apply read less of the state, or test it and set checkC
  *
  * @param machine the application's machine, which does not freeze its results
  */
-export const checkedApply =
-  (context: PauseContext, machine: EncodedMachine): Apply =>
-  (before, command) => {
+export const checkedApply = (context: PauseContext, machine: EncodedMachine): Apply => {
+  const nextViews = createViewCache()
+  return (before, command) => {
     const state = stateFor(command, before)
     const result = context.settings.constants.machine.apply(state, command)
-    const call = (given: unknown): Outcome =>
-      E.tryCatch(() => machine.apply(given as Json, command), E.toError)
-    const check = { state, views: createViews(state), call }
+    const check: Check = {
+      state,
+      views: nextViews(),
+      call: (given) => machine.apply(given, command),
+    }
     warnIfSlow(context, SLOW_CHECK, () => checkCommand(check, E.right(result)))
     return result
   }
+}

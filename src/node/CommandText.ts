@@ -23,18 +23,21 @@ const MARK = ' '
 
 export const isMarked = (command: Command): boolean => command.endsWith(MARK)
 
+/** Returns true for an instance of a class that has only fields. A method or a getter could expose private data. */
+const hasOnlyFields = (object: Members): boolean => {
+  const prototype: unknown = Object.getPrototypeOf(object)
+  return isPlain(prototype) && Reflect.ownKeys(prototype).every((key) => key === 'constructor')
+}
+
 /**
  * Returns the data that JSON takes from an object, if that is all of its data: the result of its `toJSON`, as
- * for a Date, or the fields of an ordinary class. Returns any other object, such as a Map, as it is.
+ * for a Date, or its fields. Returns any other object, such as a Map, as it is.
  */
 const dataOf = (object: Members): unknown => {
   const { toJSON } = object
   // An invalid Date becomes null.
   if (typeof toJSON === 'function') return (toJSON.call(object) as unknown) ?? object
-  if (isPlain(object)) return object
-  return Object.prototype.toString.call(object) === '[object Object]'
-    ? Object.assign({}, object)
-    : object
+  return hasOnlyFields(object) ? { ...object } : object
 }
 
 /** Returns the text of a command, or the reason that other servers would not see the command that was given. */

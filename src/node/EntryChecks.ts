@@ -3,9 +3,11 @@ import type { Rules } from '../raft/Actions.ts'
 import { ApplyEntry } from '../raft/Commitment.ts'
 import type { EncodedMachine } from '../raft/EncodedMachine.ts'
 import type { Index } from '../raft/Scalars.ts'
-import { findNonJson } from './JsonValues.ts'
+import { tryOnCopy } from './CommandCheck.ts'
+import { findNonJson, isObject } from './JsonValues.ts'
 import {
   applyError,
+  CHEAP_STEPS,
   type CheckedMachine,
   findMergeMistake,
   findResponseMistake,
@@ -15,8 +17,6 @@ import { runAtOnce } from './Steps.ts'
 
 /** The entries of a new cluster that are checked as they are applied. Later checks wait for a snapshot. */
 export const FIRST_ENTRIES = 1000
-/** A state that takes more steps to search is too large to check at every entry. */
-const CHEAP_STEPS = 2
 
 type Apply = EncodedMachine['apply']
 
@@ -46,13 +46,24 @@ const withWarnings =
   }
 
 /**
+ * Returns an `apply` that first tries its command on a copy of the state. A view misses a write to a part that the
+ * machine has cached under a key such as a version, because the call on the frozen state fills that cache.
+ */
+const withCopyFirst =
+  ({ machine }: CheckedMachine, apply: Apply): Apply =>
+  (state, command) => {
+    if (isObject(state)) tryOnCopy(state, (copy) => machine.apply(copy, command), IMMEDIATE_STEPS)
+    return apply(state, command)
+  }
+
+/**
  * Returns rules whose ApplyEntry checks the first entries, and names its entry in an exception.
  *
- * @param applyAt returns the function with which to apply the command at an index
+ * @param checkedAt returns an `apply` that checks its command, if the command at an index needs that
  */
 export const withEntryChecks = (
   checked: CheckedMachine,
-  applyAt: (index: Index) => Apply,
+  checkedAt: (index: Index) => Apply | undefined,
   rules: Rules | undefined,
 ): Rules => {
   const checker: EntryChecker = { ...checked, nextIndex: 0, reported: new Set() }
@@ -62,8 +73,11 @@ export const withEntryChecks = (
     ApplyEntry: (constants, server, label) => {
       const index = server.lastApplied + 1
       const isFirst = index <= FIRST_ENTRIES && index >= checker.nextIndex
-      const apply = isFirst ? withWarnings(checker, index, applyAt(index)) : applyAt(index)
       const { machine } = constants
+      const checking = checkedAt(index)
+      const apply = isFirst
+        ? withWarnings(checker, index, checking ? withCopyFirst(checker, checking) : machine.apply)
+        : (checking ?? machine.apply)
       try {
         const used =
           apply === machine.apply ? constants : { ...constants, machine: { ...machine, apply } }

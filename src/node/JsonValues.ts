@@ -163,11 +163,11 @@ export const differenceAt = (
   expected: unknown,
   actual: unknown,
 ): Difference => {
-  const isText = typeof expected === 'string' && typeof actual === 'string'
+  const [first, second] = [describe(expected), describe(actual)]
   return {
     path: formatPath(keys),
-    expected: describe(expected),
-    actual: isText ? 'another string' : describe(actual),
+    expected: first,
+    actual: first === second ? second.replace(/^an? /, 'another ') : second,
   }
 }
 

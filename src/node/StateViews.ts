@@ -12,13 +12,15 @@ interface Write {
   readonly key: string
 }
 
-/** The views of one state. Each part has at most one, so parts can still be compared by identity. */
+/** The views of a server's states. Each part has at most one, so parts can still be compared by identity. */
 export interface StateViews {
   readonly viewOf: (value: unknown) => unknown
   /** Returns the part behind a view, and any other value as it is. */
   readonly partOf: (value: unknown) => unknown
-  /** Returns the keys that lead to the first member that a write would have changed, if there is one. */
-  readonly findWrite: () => readonly Key[] | undefined
+  /** Returns the number of views that have been created. */
+  readonly count: () => number
+  /** Returns the keys that lead from `state` to the first member that a write would have changed, and forgets that write. */
+  readonly takeWrite: (state: unknown) => readonly Key[] | undefined
 }
 
 const PART = Symbol('part')
@@ -33,13 +35,15 @@ type Method = (...given: unknown[]) => unknown
 
 /** The most common methods that read a whole array. On a long one, they are faster on a plain array of views. */
 const WHOLE_ARRAY_METHODS = new Set<unknown>(
-  ([Symbol.iterator, 'concat', 'filter', 'forEach', 'map', 'with'] as const).map(
-    (name) => Array.prototype[name],
-  ),
+  (['concat', 'filter', 'forEach', 'map', 'with'] as const).map((name) => Array.prototype[name]),
 )
 
-const isLongArray = (part: unknown): part is readonly unknown[] =>
-  Array.isArray(part) && part.length > 8
+const MAX_SHORT_LENGTH = 8
+
+/** Iterates without a trap per element, and no further than its caller, which may be `const [first] = rows`. */
+function* viewsIn(array: readonly unknown[], viewOf: StateViews['viewOf']): Generator {
+  for (const element of array) yield viewOf(element)
+}
 
 const keyIn = (parent: unknown, key: string): Key =>
   Array.isArray(parent) && /^\d+$/.test(key) ? Number(key) : key
@@ -63,7 +67,7 @@ const trapsOf = (
   { viewOf, partOf }: Pick<StateViews, 'viewOf' | 'partOf'>,
   onWrite: (write: Write) => void,
 ): ProxyHandler<Target> => {
-  const filled = new Map<Target, Members>()
+  const filled = new WeakMap<Target, Members>()
   const behind = (target: Target): Members => target[PART] ?? filled.get(target) ?? target
   const refuse = (target: Target, key: string | symbol): false => {
     onWrite({ part: behind(target), key: String(key) })
@@ -105,9 +109,11 @@ const trapsOf = (
     get: (target, key, view) => {
       const part = behind(target)
       const member = part[key as string]
-      return typeof member === 'function' && isLongArray(part) && WHOLE_ARRAY_METHODS.has(member)
+      if (typeof member !== 'function' || !Array.isArray(part)) return viewOf(member)
+      if (member === Array.prototype.values) return () => viewsIn(part, viewOf)
+      return part.length > MAX_SHORT_LENGTH && WHOLE_ARRAY_METHODS.has(member)
         ? onPlainArray(part, view, member as Method)
-        : viewOf(member)
+        : member
     },
     has: (target, key) => key in behind(target),
     ownKeys: (target) => Reflect.ownKeys(behind(target)),
@@ -115,8 +121,10 @@ const trapsOf = (
     getOwnPropertyDescriptor: describe,
     isExtensible: (target) => Reflect.isExtensible(fill(target)),
     preventExtensions: (target) => Reflect.preventExtensions(fill(target)),
-    set: (target, key, value) =>
-      !Object.is(Reflect.get(behind(target), key), partOf(value)) && refuse(target, key),
+    // The receiver can be an object that inherits from the view, and that takes a new key.
+    set: (target, key, value, receiver) =>
+      Reflect.set(behind(target), key, value, partOf(receiver)) ||
+      (!Object.is(Reflect.get(behind(target), key), partOf(value)) && refuse(target, key)),
     deleteProperty: (target, key) => !Object.hasOwn(behind(target), key) || refuse(target, key),
     defineProperty: (target, key, descriptor) =>
       Reflect.defineProperty(fill(target), key, descriptor) || refuse(target, key),
@@ -125,9 +133,10 @@ const trapsOf = (
   }
 }
 
-export const createViews = (state: unknown): StateViews => {
-  const views = new Map<object, unknown>()
-  const parts = new Map<object, Members>()
+const createViews = (): StateViews => {
+  const views = new WeakMap<object, unknown>()
+  const parts = new WeakMap<object, Members>()
+  let count = 0
   let write: Write | undefined
   const createView = (part: Members): unknown => {
     // A Map, for example, is not frozen, so a second call of `apply` must not modify it again.
@@ -138,6 +147,7 @@ export const createViews = (state: unknown): StateViews => {
     const view = new Proxy(target, traps)
     views.set(part, view)
     parts.set(view, part)
+    count++
     return view
   }
   const viewOf = (value: unknown): unknown =>
@@ -145,7 +155,28 @@ export const createViews = (state: unknown): StateViews => {
   const partOf = (value: unknown): unknown =>
     isObject(value) ? (parts.get(value) ?? value) : value
   const traps = trapsOf({ viewOf, partOf }, (attempt) => (write ??= attempt))
-  const findWrite = (): readonly Key[] | undefined =>
-    write && pathOf(state, write, (part) => views.has(part))
-  return { viewOf, partOf, findWrite }
+  const takeWrite: StateViews['takeWrite'] = (state) => {
+    const path = write && pathOf(state, write, (part) => views.has(part))
+    write = undefined
+    return path
+  }
+  return { viewOf, partOf, count: () => count, takeWrite }
+}
+
+const MIN_KEPT_VIEWS = 200_000
+
+/**
+ * Returns a function that gives the views for the next command. They are reused, or a machine that caches an
+ * index by the identity of its table would rebuild that index for every command. They are dropped now and then,
+ * or a leader would end up with a view of every row. Dropping them costs at most a quarter more.
+ */
+export const createViewCache = (): (() => StateViews) => {
+  let views = createViews()
+  let [previousCount, mostPerCommand] = [0, 0]
+  return () => {
+    mostPerCommand = Math.max(mostPerCommand, views.count() - previousCount)
+    if (views.count() > Math.max(MIN_KEPT_VIEWS, 4 * mostPerCommand)) views = createViews()
+    previousCount = views.count()
+    return views
+  }
 }

@@ -52,6 +52,7 @@ export const withSkewedClock = <A>(task: () => A): A => {
   const now = (): number => original.now() + CLOCK_SKEW_MS
   const skewed = new Proxy(original, {
     get: (target, key): unknown => (key === 'now' ? now : Reflect.get(target, key)),
+    apply: (target) => new target(now()).toString(),
     construct: (target, given, newTarget) =>
       Reflect.construct(target, given.length === 0 ? [now()] : given, newTarget) as Date,
   })

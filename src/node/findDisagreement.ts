@@ -1,3 +1,4 @@
+import deepEqual from 'deep-eql'
 import * as O from 'fp-ts/lib/Option.js'
 import {
   type Difference,
@@ -18,6 +19,9 @@ type Found =
   | { readonly keys: Key[]; readonly first: unknown; readonly second: unknown }
   | typeof TOO_DEEP
   | undefined
+
+const storedKeys = (object: Members): readonly string[] =>
+  Object.keys(object).filter((key) => object[key] !== undefined)
 
 /** Compares values that are not JSON, such as two dates or errors, by what JSON would keep of them. */
 const hasSameText = (first: unknown, second: unknown): boolean => {
@@ -62,7 +66,10 @@ export const findDisagreement = (
         : compareAt(key, memberOf(first, key), memberOf(second, key), depth)
       if (found !== undefined) return found
     }
-    return undefined
+    // A later command can see the order of the keys.
+    return hasSameKeys || deepEqual(storedKeys(first), storedKeys(second))
+      ? undefined
+      : { keys: [], first, second }
   }
   const compare = (given: unknown, second: unknown, depth: number): Found => {
     const first = given === second ? given : partOf(given)

@@ -139,18 +139,16 @@ export const freeze = <A>(value: A, old?: unknown): A => {
 
 /**
  * Returns a result of `freeze` as a snapshot would restore it: without undefined properties, and with 0 for -0.
- * It copies and freezes only the parts that change.
- *
- * @param old an earlier result of this function, as for `freeze`
+ * It copies only the parts that change.
  */
-export const asStored = <A>(value: A, old?: unknown): A => {
+export const asStored = <A>(value: A): A => {
   if (!isObject(value)) return withoutLosses(value)
   if (!lossy.has(value)) return value
   const stored = withoutLosses(
     value,
     partlyMarked.has(value) ? undefined : (part) => lossy.has(part),
   )
-  if (stored !== value) return freeze(stored, old)
-  lossy.delete(value)
-  return value
+  if (isSuspect(value)) suspects.add(stored)
+  lossy.delete(stored)
+  return stored
 }

@@ -121,8 +121,8 @@ test('the interval between checkpoints grows with the state, and shrinks with th
 test('a restart replays only about a second of slow commands', async (t) => {
   const storage = memoryStorage(identity)
   const apply: Rows['apply'] = (state, command) => {
-    // Ignore the leader's second call, which gets a view of the state.
-    if (!isProxy(state)) advance(command)
+    // Ignore the leader's extra calls, which get a copy or a view of the state.
+    if (Object.isFrozen(state) && !isProxy(state)) advance(command)
     return { state, response: 0 }
   }
   const { node } = await start(t, storage, { ...rows, apply }, 10_000)

@@ -70,6 +70,20 @@ const LOST_WRITES: Record<string, readonly [Update, string]> = {
     BALANCE,
   ],
   'a write after v8.serialize': [(bank) => serialize(bank.rows).length && deposit(bank), BALANCE],
+  'a write after v8.serialize in a try block': [
+    (bank) =>
+      E.getOrElseW(() => 'failed')(
+        E.tryCatch(
+          () => deposit({ ...bank, rows: deserialize(serialize(bank.rows)) as Bank['rows'] }),
+          E.toError,
+        ),
+      ),
+    BALANCE,
+  ],
+  'a write that an inherited member blocks': [
+    sloppy('Object.create(bank.account).balance = 1'),
+    BALANCE,
+  ],
   'a write after immer': [
     (bank) => deposit(produce(bank, (draft) => void draft.rows.push({ id: 0 }))),
     BALANCE,
@@ -88,12 +102,36 @@ test('a lost write is found in a large state, without a look at its other parts'
   let reads = 0
   const initial = bankOf(60_000)
   Object.defineProperty(initial.rows[0], 'id', { get: () => ++reads, enumerable: true })
-  const { propose, stopped } = await startSoleVoter(t, machineOf(deposit, initial))
+  const { propose, stopped } = await startSoleVoter(t, machineOf(deposit, initial), oldLog())
   reads = 0
   t.true(E.isLeft(await propose(1)))
+  await t.throwsAsync(stopped, { message: /entry 1002: state.account.balance was modified/ })
+  t.is(reads, 0)
+})
+
+test('a write to a cached part is found in the first entries', async (t) => {
+  let cached: Bank['account'] | undefined
+  const update: Update = (bank) => set((cached ??= bank.account), 'balance', 1)
+  const { propose, stopped } = await startSoleVoter(t, machineOf(update))
+  t.true(E.isLeft(await propose(1)))
   await t.throwsAsync(stopped, { message: /entry 2: state.account.balance was modified/ })
-  // The checks of a cluster's first entries search the start of the state once.
-  t.true(reads <= 1)
+})
+
+test('the check reuses an index that is cached by identity, and reads only the start of a destructured array', async (t) => {
+  const sizes = new WeakMap<object, number>()
+  const counts = { builds: 0, reads: 0 }
+  const initial = bankOf()
+  const row = { id: 19 }
+  Object.defineProperty(initial.rows, 19, { get: () => ++counts.reads && row, enumerable: true })
+  const update: Update = (bank) => {
+    if (!sizes.has(bank.rows)) sizes.set(bank.rows, ++counts.builds && bank.rows.length)
+    const [first] = bank.rows
+    return { ...bank, first }
+  }
+  const { propose } = await startSoleVoter(t, machineOf(update, initial), oldLog())
+  counts.reads = 0
+  for (let k = 0; k < 5; k++) await propose(1)
+  t.deepEqual(counts, { builds: 2, reads: 0 })
 })
 
 const counted = (result: (calls: number) => unknown): Update => {
@@ -110,6 +148,11 @@ const DISAGREEMENTS: Record<string, readonly [Update, RegExp]> = {
   'Date.now': [() => Math.floor(Date.now() / 1000), /state is \d+ in one, and \d+ in the other/],
   'new Date': [() => [new Date().toISOString()], /state\[0\] is a string in one/],
   'a Date': [() => [new Date()], /state\[0\] is an instance of Date in one/],
+  'Date()': [() => Date(), /state is a string in one, and another string/],
+  'the order of keys': [
+    counted((calls) => (calls % 2 ? { a: 1, b: 1 } : { b: 1, a: 1 })),
+    /state is an object in one, and another object/,
+  ],
   'an alternating value': [counted((calls) => calls % 2), /state is 1 in one, and 0 in/],
   'its first call': [counted((calls) => calls === 0), /state is true in one, and false in/],
   'an exception': [
@@ -163,6 +206,11 @@ const CORRECT: Record<string, Update> = {
     increment(bank),
   'a write that changes nothing': (bank) =>
     increment(sloppy('bank.rows = bank.rows')(bank) as Bank),
+  'an object that inherits from the state': (bank) => {
+    const scope = Object.create(bank.account) as { balance: number; amount: number }
+    scope.amount = 1
+    return withBalance(bank, scope.balance + scope.amount)
+  },
   'a date from the command': (bank) => new Date(0) instanceof Date && increment(bank),
 }
 

@@ -3,6 +3,7 @@ import { runInNewContext } from 'node:vm'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { produce } from 'immer'
+import * as io from 'io-ts'
 import { asStored, freeze } from '../../src/node/freeze.ts'
 import type { Json } from '../../src/node/Node.ts'
 import { piecesOf } from '../../src/node/Pieces.ts'
@@ -22,6 +23,11 @@ test('a command is Invalid if JSON would lose a part of it', async (t) => {
     [runInNewContext('new Set([1])'), ' is an instance of Set'],
     [new Error('a'), ' is an instance of Error'],
     [new Date(NaN), ' is an instance of Date'],
+    [
+      runInNewContext('new (class Money { #n = 1; get n() { return this.#n } })()'),
+      ' is an instance of Money',
+    ],
+    [Object.create({ a: 1 }), ' is an instance of Object'],
     [[undefined], '[0] is undefined'],
     [() => 1, ' is a function'],
     [{ toJSON: () => NaN }, ' is NaN'],
@@ -83,7 +89,7 @@ test('a state is reduced to JSON wherever its losses are', (t) => {
   // A constant of the application can return to the state after it has been reduced.
   for (const part of [-0, nested(200), large, [large], deepAndLarge, [deepAndLarge]])
     for (const state of [part, { part }]) {
-      old = asStored(freeze(state, old), old)
+      old = asStored(freeze(state, old))
       t.deepEqual(old, throughJson(state))
     }
 })
@@ -111,4 +117,19 @@ test("a checkpoint divides another realm's large object like one of this realm",
   const sizesOf = (value: unknown) => Array.from(piecesOf([value]), ({ size }) => size)
   t.deepEqual(sizesOf(foreign), sizesOf(throughJson(foreign)))
   t.is(sizesOf(foreign).length, 4)
+})
+
+test('a codec that needs an undefined property fails the checkpoint, with advice', async (t) => {
+  const untyped = untypedMachine({ email: '' }, () => ({
+    state: { email: undefined },
+    response: null,
+  }))
+  const state: unknown = io.type({ email: io.union([io.string, io.undefined]) })
+  const machine = { ...untyped, codecs: { ...untyped.codecs, state: state as io.Type<Json> } }
+  const { propose, warnings } = await startSoleVoter(t, machine, [], { snapshotEvery: 2 })
+  await propose(1)
+  t.regex(
+    await eventually(() => warnings.find((each) => each.includes('codecs'))),
+    /so use t.partial/,
+  )
 })
