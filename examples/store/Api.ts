@@ -39,7 +39,7 @@ const errorResponse = (status: number, error: string): Response => [status, { er
 /** Replaces a long command with its length, which keeps a status small. */
 const abbreviate = (entry: Entry): Entry =>
   'value' in entry && entry.value !== null && entry.value.length > MAX_SHOWN_COMMAND_LENGTH
-    ? { ...entry, value: JSON.stringify(`${entry.value.length} characters`) }
+    ? { ...entry, value: JSON.stringify(`${entry.value.trimEnd().length} characters`) }
     : entry
 
 const statusOf = async (node: StoreNode) => {

@@ -15,6 +15,7 @@ import {
   waitFor,
 } from '../../examples/store/cluster/Client.ts'
 import { LOOPBACK } from '../../examples/store/cluster/Cluster.ts'
+import { readJournal } from '../../src/node/Journal.ts'
 import { auditDeclarations, readLocatedLines } from '../integrations/recorders/Declarations.ts'
 import { TEST_TIMEOUT_MS } from '../Timeout.ts'
 import { createTestCluster } from './TestCluster.ts'
@@ -208,11 +209,13 @@ test('with TLS, a client needs a signed certificate, and a peer needs one that m
   )
   for (const credentials of [{}, forged]) await t.throwsAsync(read(credentials, '/status'))
   const dest = cluster.idOf('s1')
+  const { journalId } = readJournal(join(directory, 's2', 'journal')).identity
   const sendAs = (source: string, credentials: object | undefined, term: number) => {
     const identity = {
       protocolVersion: 1,
       cluster: 'example',
       id: source,
+      journalId,
       initialVoters: [dest, cluster.idOf('s2')],
     }
     const message = { type: 'TimeoutNowRequest', source, dest, term }
