@@ -28,3 +28,10 @@ export const withImpliedFields = (options: Options, message: ObservedMessage): O
   for (const { field, nothing } of missing) filled[field] = nothing
   return filled
 }
+
+/** Returns true if a request shows no entry and no position in the log, like a heartbeat in etcd. */
+export const mayBeSeparateHeartbeat = (m: ObservedMessage): boolean =>
+  m.type === 'AppendEntriesRequest' &&
+  m.prevLogIndex === undefined &&
+  m.prevLogTerm === undefined &&
+  (m.entries ?? []).length === 0

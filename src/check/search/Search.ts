@@ -23,11 +23,8 @@ import { isPossible } from '../../mapping/Correspondence.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { ServerView } from '../observed/ServerView.ts'
-import {
-  heartbeatInstead,
-  lastChunkInstead,
-  mayBeSeparateHeartbeat,
-} from '../principles/Messages.ts'
+import { heartbeatInstead, lastChunkInstead } from '../principles/Messages.ts'
+import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
 import { FEW_STATES } from './GuessedInputs.ts'
 import { withLoggedRound, withoutSpareRounds } from './ReadRounds.ts'
 import { exceedsLog } from './Responses.ts'
