@@ -6,31 +6,14 @@
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { LoggedRequests } from '../observed/LoggingProfile.ts'
 import { field, textOf } from '../observed/Records.ts'
 import { peerIndex, type ServerView } from '../observed/ServerView.ts'
 import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
 import type { Reason } from '../reasons/Divergence.ts'
-import type { CheckContext, LoggedRequests } from '../search/CheckContext.ts'
+import type { CheckContext } from '../search/CheckContext.ts'
 import { pathTo, type SearchNode } from '../search/Path.ts'
 import { acknowledgedBy } from '../sent/TermRecords.ts'
-
-const noteRequest = ({ undo }: CheckContext, logged: LoggedRequests, m: ObservedMessage): void => {
-  if (m.type !== 'AppendEntriesRequest' || logged.omitsFields) return
-  const hasPosition = m.prevLogIndex !== undefined && m.prevLogTerm !== undefined
-  const hasContents = m.entries !== undefined && m.leaderCommit !== undefined
-  if (!hasContents || !(hasPosition || mayBeSeparateHeartbeat(m)))
-    undo.assign(logged, 'omitsFields', true)
-  else if (hasPosition && !logged.hasPosition) undo.assign(logged, 'hasPosition', true)
-}
-
-/** Records how completely a line shows the requests that it sends or receives. */
-export const trackLoggedRequests = (
-  context: CheckContext,
-  { message, sent = [] }: TraceLine,
-): void => {
-  for (const m of sent) noteRequest(context, context.loggedRequests.sent, m)
-  if (message !== undefined) noteRequest(context, context.loggedRequests.received, message)
-}
 
 /**
  * Returns true if a request that shows no prevLogIndex has none, rather than omitting it. An earlier leader's

@@ -5,6 +5,7 @@
  */
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { showsRounds } from '../observed/LoggingProfile.ts'
 import { textOf } from '../observed/Records.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { isLeader } from './Moves.ts'
@@ -31,11 +32,7 @@ const renewersAfter = (context: CheckContext, line: TraceLine, term: number) => 
   return source === undefined ? undefined : [...new Set([...known, source])]
 }
 
-const showsRounds = ({ state }: TraceLine): boolean =>
-  (state?.readRound ?? state?.leaseWindow) !== undefined
-
 export const trackLease = (context: CheckContext, line: TraceLine, term: number): void => {
-  if (showsRounds(line)) context.undo.add(context.logsRounds, line.server)
   context.undo.set(context.leaseRenewers, line.server, renewersAfter(context, line, term))
 }
 

@@ -3,32 +3,15 @@
  * begun a read round, and often no later line tells whether it did. Each read would then add a possible
  * state, and another version of every heartbeat, until the run is inconclusive.
  */
-import type { ObservedMessage } from '../../trace/Observed.ts'
-import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { textOf } from '../observed/Records.ts'
 import type { MessageRange } from '../sent/MessageRows.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { FEW_STATES } from './GuessedInputs.ts'
 import type { SearchNode } from './Path.ts'
 
-const hasRound = ({ readRound }: ObservedMessage = {}): boolean => readRound !== undefined
-
-const echoesRound = (message: ObservedMessage = {}): boolean =>
-  hasRound(message) && message.type !== 'AppendEntriesRequest'
-
-/** Records how the trace logs read rounds, given a line and the nodes that match it. */
-export const trackReadRounds = (
-  context: CheckContext,
-  { state = {}, message, sent = [] }: TraceLine,
-  nodes: readonly SearchNode[],
-): void => {
+/** Decides whether the search drops guessed rounds from now on, given the nodes that match a line. */
+export const updateRoundPruning = (context: CheckContext, nodes: readonly SearchNode[]): void => {
   const { undo, loggedReadFields } = context
-  for (const name of ['readRound', 'readIndex', 'readAcks'] as const)
-    if (state[name] !== undefined) undo.add(loggedReadFields, name)
-  if (hasRound(message) || sent.some(hasRound)) undo.add(loggedReadFields, 'readRound')
-  if (echoesRound(message) || sent.some(echoesRound)) undo.add(loggedReadFields, 'echo')
-  for (const request of sent.filter(({ type }) => type === 'AppendEntriesRequest'))
-    undo.add(loggedReadFields, hasRound(request) ? 'numbered request' : 'unnumbered request')
   // If only the responses have numbers, a leader's line does not tell which of its guesses to keep.
   const isNumberedLate =
     loggedReadFields.has('echo') &&
