@@ -117,11 +117,12 @@ const describeEnding = (ending: Ending): string =>
 
 /**
  * Formats the details of a violation or error: any additional diagnostics and the counterexample. A
- * counterexample from random simulation is not labeled as the shortest.
+ * counterexample from random simulation or from TLC, whose workers race, need not be the shortest.
  */
-const showEvidence = ({ ending, seed }: ExplorationOutcome): readonly string[] => {
+const showEvidence = ({ ending, seed, engine }: ExplorationOutcome): readonly string[] => {
   const found = ending._tag === 'Violated' ? ending.violation : ending
-  if ('loop' in found)
+  const isShortest = seed === undefined && engine === 'builtin'
+  if ('loop' in found && found.isPrefix !== true)
     return [
       ...showTrace('Counterexample with an infinite loop', found.trace),
       '',
@@ -131,7 +132,7 @@ const showEvidence = ({ ending, seed }: ExplorationOutcome): readonly string[] =
   return [
     ...(details ?? []).map((line) => `  ${line}`),
     ...('trace' in found
-      ? showTrace(seed === undefined ? 'Shortest counterexample' : 'Counterexample', found.trace)
+      ? showTrace(isShortest ? 'Shortest counterexample' : 'Counterexample', found.trace)
       : []),
   ]
 }
@@ -206,7 +207,8 @@ const endingToJson = (ending: Ending) =>
         ...('diagnostic' in violation && { problem: violation.diagnostic }),
       },
       ...('trace' in violation && { trace: traceToJson(violation.trace) }),
-      ...('loop' in violation && { loop: { to: violation.loop.to, ...violation.loop.step } }),
+      ...('loop' in violation &&
+        violation.isPrefix !== true && { loop: { to: violation.loop.to, ...violation.loop.step } }),
     }))
     .exhaustive()
 

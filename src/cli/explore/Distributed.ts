@@ -1,7 +1,7 @@
 /** Safeguards for TLC's distributed mode. */
 import { isIP } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
-import { identity, pipe } from 'fp-ts/lib/function.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { attempt, type ModelConfig, parseConfig } from '../../tla/Embedding.ts'
 import type { Io } from '../io/Io.ts'
 import { problemOfDiagnostic, type Problem } from '../Problem.ts'
@@ -31,29 +31,29 @@ public class Bound extends java.rmi.server.RMISocketFactory {
 }
 `
 
-const findUnsupportedSection = (config: ModelConfig): Problem | undefined => {
+const rejectUnsupportedSection = (config: ModelConfig): E.Either<Problem, void> => {
   const { properties, postconditions, actionConstraints, view } = config
   const [name] = [...properties, ...postconditions, ...actionConstraints, view]
-  if (name === undefined) return undefined
+  if (name === undefined) return E.right(undefined)
   const message = `Distributed TLC cannot reliably check a model that uses ${name.text}. Remove PROPERTY, POSTCONDITION, ACTION_CONSTRAINT, and VIEW from the configuration, or omit --distributed.`
-  return problemOfDiagnostic({ code: 'CFG115', message, span: name.span })
+  return E.left(problemOfDiagnostic({ code: 'CFG115', message, span: name.span }))
 }
 
 /**
  * Returns a `Problem` if `address` is not an IPv4 address, or if the configuration is invalid or
  * uses a feature for which distributed TLC can wrongly report success. Otherwise, returns
- * undefined.
+ * the configuration.
  *
  * Distributed TLC skips temporal properties and misses states under an ACTION_CONSTRAINT. With a
  * VIEW, a state that satisfies the constraints can share a fingerprint with a state that does not.
  */
-export const validateDistributedMode = async (
+export const readDistributedConfig = async (
   io: Io,
   file: string,
   address: string,
-): Promise<Problem | undefined> => {
+): Promise<E.Either<Problem, ModelConfig>> => {
   if (isIP(address) !== 4)
-    return { message: `--distributed ${address}: expected an IPv4 address of this machine` }
+    return E.left({ message: `--distributed ${address}: expected an IPv4 address of this machine` })
   return pipe(
     await io.readText(file),
     E.flatMap((text) =>
@@ -62,6 +62,6 @@ export const validateDistributedMode = async (
         E.mapLeft(problemOfDiagnostic),
       ),
     ),
-    E.match(identity, findUnsupportedSection),
+    E.tap(rejectUnsupportedSection),
   )
 }

@@ -10,11 +10,12 @@ import type { ExplorationOutcome } from '../../tla/Tla.ts'
 import { removeOnExit } from '../io/AtomicFile.ts'
 import type { Io } from '../io/Io.ts'
 import { PACKAGE_ROOT } from '../io/PackagePaths.ts'
-import type { Problem } from '../Problem.ts'
+import { type Problem, problemOfDiagnostic } from '../Problem.ts'
 import type { SpecFiles } from '../spec/SpecFiles.ts'
 import { systemErrorCode } from '../io/SystemError.ts'
 import { LAUNCHER_SOURCE } from './Distributed.ts'
-import { isServerReady, workerCompleted, parseTlcOutput } from './TlcOutput.ts'
+import { codes, createTlcReader, type TlcMessage, type TlcTranscript } from './TlcMessages.ts'
+import { diagnosticOf, outcomeOfTlc, workerCompleted } from './TlcOutput.ts'
 
 export type TlcRequest = SpecFiles & {
   readonly module: string
@@ -24,10 +25,18 @@ export type TlcRequest = SpecFiles & {
    * Enables distributed mode. The server listens on this address, and one local worker joins it.
    */
   readonly distributed?: string | undefined
+  /** Called with each of TLC's first warnings while TLC runs. */
+  readonly onWarning?: (warning: Problem) => void
 }
 
 const JAR_MISSING =
   'cannot find TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar, which is at https://github.com/tlaplus/tlaplus/releases'
+
+const LIVENESS_UNDER_SYMMETRY =
+  'a temporal PROPERTY cannot be checked with SYMMETRY, because TLC could miss a violation. Remove either the property or SYMMETRY.'
+
+/** TLC can warn once per state, so only this many warnings are passed on. */
+const MAX_WARNINGS = 20
 
 /**
  * Returns the path of TLC's jar file. Uses TLA2TOOLS_JAR if it is set, and otherwise the jar that
@@ -49,27 +58,21 @@ export const findTlcJar = async (
 }
 
 /**
- * Runs `java` until it exits or `signal` aborts it. Returns its combined standard output and
- * standard error, or a `Problem` if Java is not installed.
- *
- * @param onOutput called with all output so far whenever more arrives
+ * Runs `java` until it exits or `signal` aborts it. Returns the transcript of its output, or a
+ * `Problem` if Java is not installed.
  */
 const runJava = (
   args: readonly string[],
   signal: AbortSignal,
-  onOutput?: (output: string) => void,
-): Promise<E.Either<Problem, string>> =>
+  onMessage?: (message: TlcMessage) => void,
+): Promise<E.Either<Problem, TlcTranscript>> =>
   new Promise((done, fail) => {
     const child = spawn('java', args, { stdio: ['ignore', 'pipe', 'pipe'] })
-    let output = ''
+    const reader = createTlcReader(onMessage)
     // After SIGTERM, Java could still write to its directory while that is being removed.
     signal.addEventListener('abort', () => child.kill('SIGKILL'))
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (chunk: string) => {
-        output += chunk
-        onOutput?.(output)
-      })
-    }
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', reader.openStream())
     child.on('error', (error) => {
       if (systemErrorCode(error) !== 'ENOENT') fail(error)
       done(
@@ -78,7 +81,7 @@ const runJava = (
         }),
       )
     })
-    child.on('close', () => done(E.right(output)))
+    child.on('close', () => done(E.right(reader.end())))
   })
 
 /**
@@ -129,10 +132,12 @@ interface TlcSession {
   readonly workDirectory: string
   /** Aborting this controller kills every Java process of the session. */
   readonly ended: AbortController
+  /** Called with each message of the process that reports the result. */
+  readonly onMessage: (message: TlcMessage) => void
 }
 
 const runSingleProcess = (
-  { classPath, workDirectory, ended }: TlcSession,
+  { classPath, workDirectory, ended, onMessage }: TlcSession,
   job: TlcRequest,
   cwd: string,
 ) =>
@@ -143,17 +148,23 @@ const runSingleProcess = (
       ...modelArguments(workDirectory, job, cwd),
     ],
     ended.signal,
+    onMessage,
   )
+
+const failureDetails = ({ errors, unframed }: TlcTranscript): readonly string[] => [
+  ...errors.flatMap(({ text }) => text.split('\n')),
+  ...unframed,
+]
 
 /**
  * Runs a TLC server and one worker. The worker starts only after the server is listening, so that
  * it cannot connect to an unrelated server on the same port.
  */
 const runDistributed = async (
-  { classPath, workDirectory, ended }: TlcSession,
+  { classPath, workDirectory, ended, onMessage }: TlcSession,
   job: TlcRequest,
   cwd: string,
-): Promise<E.Either<Problem, string>> => {
+): Promise<E.Either<Problem, TlcTranscript>> => {
   const { distributed: address = '', spec, config, libraries, workers } = job
   const launcher = join(workDirectory, 'Bound.java')
   await writeFile(launcher, LAUNCHER_SOURCE)
@@ -173,14 +184,15 @@ const runDistributed = async (
     ended.abort()
     return E.isLeft(run)
       ? run.left
-      : { message: 'the TLC worker failed', details: run.right.trim().split('\n') }
+      : { message: 'the TLC worker failed', details: failureDetails(run.right) }
   }
   const worker: { problem?: Promise<Problem | undefined> } = {}
   const server = await runJava(
     [...start('TLCServer', join(workDirectory, 'tmp')), ...modelArguments(workDirectory, job, cwd)],
     ended.signal,
-    (output) => {
-      if (isServerReady(output)) worker.problem ??= runWorker()
+    (message) => {
+      onMessage(message)
+      if (message.code === codes.serverReady) worker.problem ??= runWorker()
     },
   )
   ended.abort()
@@ -188,10 +200,28 @@ const runDistributed = async (
   return problem === undefined ? server : E.left(problem)
 }
 
+/** Returns a listener that passes on TLC's warnings, and ends a search whose success would prove nothing. */
+const watchWarnings = (
+  { onWarning }: TlcRequest,
+  ended: AbortController,
+): TlcSession['onMessage'] => {
+  let warnings = 0
+  return (message) => {
+    if (message.code === codes.livenessUnderSymmetry) ended.abort()
+    else if (message.severity === 'warning') {
+      warnings += 1
+      if (warnings <= MAX_WARNINGS) onWarning?.(problemOfDiagnostic(diagnosticOf(message)))
+      if (warnings === MAX_WARNINGS + 1)
+        onWarning?.({ message: 'further warnings are omitted; run TLC directly to see them' })
+    }
+  }
+}
+
 /**
  * Runs TLC to completion, using a temporary directory that is removed afterward. Returns the parsed
- * result, or a `Problem` if Java is missing or the distributed worker fails. If this process exits
- * or receives a termination signal first, it kills Java and removes the directory.
+ * result, or a `Problem` if Java is missing, the distributed worker fails, or the model checks liveness
+ * under symmetry. If this process exits or receives a termination signal first, it kills Java and
+ * removes the directory.
  */
 export const runTlc = async (
   jar: string,
@@ -210,8 +240,16 @@ export const runTlc = async (
     const classPath = await prepareClassPath(resolve(cwd, jar), workDirectory)
     const run = job.distributed === undefined ? runSingleProcess : runDistributed
     return pipe(
-      await run({ classPath, workDirectory, ended }, job, cwd),
-      E.map((output) => parseTlcOutput(output, job.module)),
+      await run(
+        { classPath, workDirectory, ended, onMessage: watchWarnings(job, ended) },
+        job,
+        cwd,
+      ),
+      E.filterOrElse(
+        ({ latest }) => !latest.has(codes.livenessUnderSymmetry),
+        (): Problem => ({ file: job.config, code: 'CFG113', message: LIVENESS_UNDER_SYMMETRY }),
+      ),
+      E.map((transcript) => outcomeOfTlc(transcript, job.module)),
     )
   } finally {
     cleanUp()

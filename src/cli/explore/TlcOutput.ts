@@ -1,8 +1,6 @@
-/**
- * Parses the output of TLC's `-tool` mode into an `ExplorationOutcome`. In this mode, TLC wraps
- * each message in a frame that carries a numeric code from `tlc2.output.EC`.
- */
+/** Converts the messages of a TLC run into an `ExplorationOutcome`. */
 import { match } from 'ts-pattern'
+import { count } from '../../report/Format.ts'
 import type {
   Diagnostic,
   Ending,
@@ -11,39 +9,20 @@ import type {
   TraceState,
   Violation,
 } from '../../tla/Tla.ts'
-
-type Message = { readonly code: number; readonly isError: boolean; readonly text: string }
-
-const codes = {
-  assumptionFalse: 2104,
-  invariantInitially: 2107,
-  predicateInitially: 2108,
-  invariant: 2110,
-  actionProperty: 2112,
-  deadlock: 2114,
-  temporal: 2116,
-  parsing: 3002,
-  behavior: 2121,
-  backToState: 2122,
-  assertion: 2132,
-  success: 2193,
-  depth: 2194,
-  counts: 2199,
-  state: 2217,
-  serverReady: 7000,
-} as const
+import {
+  codes,
+  createTlcReader,
+  MAX_CHARACTERS,
+  type TlcMessage,
+  type TlcTranscript,
+} from './TlcMessages.ts'
 
 /** The codes of errors that only add context to another error. */
-const contextCodes: ReadonlySet<number> = new Set([2103, codes.behavior])
-
-const messagesOf = (output: string): readonly Message[] =>
-  [
-    ...output.matchAll(/^@!@!@STARTMSG (\d+):(\d+) @!@!@\r?\n([\s\S]*?)^@!@!@ENDMSG \1 @!@!@/gm),
-  ].map(([, code = '', severity = '', text = '']) => ({
-    code: Number(code),
-    isError: severity === '1' || severity === '2',
-    text: text.trim(),
-  }))
+const contextCodes: ReadonlySet<number> = new Set([
+  codes.nestedExpression,
+  codes.behavior,
+  codes.counterexample,
+])
 
 /**
  * Parses a state into (name, value) pairs. TLC prints `/\ name = value` for each variable, or `name
@@ -64,25 +43,32 @@ const variablesOf = (text: string): readonly (readonly [string, string])[] => {
 }
 
 /**
- * Parses one state of a counterexample. The variables follow a heading such as `3: <Action line 5,
- * col 11 to line 5, col 63 of module M>`.
+ * Returns the action in a label such as `<Action line 5, col 11 to line 5, col 63 of module M>`.
+ * TLC 1.8.0 puts the action's arguments in parentheses after its name.
  */
+const actionIn = (label: string): string | undefined =>
+  /<(?!Initial predicate)([^\s(]+)/.exec(label)?.[1]
+
+/** Parses one state of a counterexample. The variables follow a line with its number and label. */
 const stateOf = (text: string): TraceState => {
   const [, label = '', rest = ''] = /^\d+: (.*)\n([\s\S]*)$/.exec(text) ?? []
-  const action = /^<(?!Initial predicate)(\S+)/.exec(label)?.[1]
+  const action = actionIn(label)
   return {
     step: action === undefined ? undefined : { action, args: [] },
     variables: variablesOf(rest.trim()),
   }
 }
 
-const initialStateIn = ({ text }: Message): TraceState => ({
+const initialStateIn = ({ text }: TlcMessage): TraceState => ({
   step: undefined,
   variables: variablesOf(text.slice(text.indexOf('\n') + 1).trim()),
 })
 
-const nameIn = ({ text }: Message): string =>
-  /^(?:Invariant|Action property|Property) (\S+)/.exec(text)?.[1] ?? ''
+/** Returns the first property that a message names. Before 1.8.0, TLC names no temporal property. */
+const nameIn = ({ text }: TlcMessage): string =>
+  /^(?:Invariant|Property|(?:Action|Temporal) propert(?:y|ies)) (?!were violated)([^\s,]+)/.exec(
+    text,
+  )?.[1] ?? ''
 
 const toDiagnostic = (code: string, text: string): Diagnostic => {
   const [message = '', ...details] = text.split('\n')
@@ -90,24 +76,30 @@ const toDiagnostic = (code: string, text: string): Diagnostic => {
 }
 
 /** Converts a message into a diagnostic, removing the frames of any nested messages. */
-const diagnosticOf = ({ code, text }: Message): Diagnostic =>
+export const diagnosticOf = ({ code, text }: TlcMessage): Diagnostic =>
   toDiagnostic(`TLC${code}`, text.replace(/^(: )?@!@!@.*\n?/gm, '').trim())
 
 /**
  * Returns the loop of a liveness counterexample, which TLC prints as `2: Back to state: <Action
- * line ...>`. If that message is absent, the behavior stutters in its last state.
+ * line ...>` or as `3: Stuttering`. It prints neither if the states alone violate the property.
  */
-const loopOf = (messages: readonly Message[], trace: readonly TraceState[]): Loop => {
-  const text = messages.find(({ code }) => code === codes.backToState)?.text
-  if (text === undefined) return { to: trace.length - 1, step: undefined }
-  const action = /<(\S+)/.exec(text)?.[1] ?? 'Next'
-  return { to: Number(/\d+/.exec(text)?.[0]) - 1, step: { action, args: [] } }
+const loopOf = (
+  latest: TlcTranscript['latest'],
+  trace: readonly TraceState[],
+): { readonly loop: Loop; readonly isPrefix?: true } => {
+  const text = latest.get(codes.backToState)
+  if (text === undefined) {
+    const loop = { to: trace.length - 1, step: undefined }
+    return latest.has(codes.stuttering) ? { loop } : { loop, isPrefix: true }
+  }
+  const step = { action: actionIn(text) ?? 'Next', args: [] }
+  return { loop: { to: Number(/\d+/.exec(text)?.[0]) - 1, step } }
 }
 
 const violationOf = (
-  message: Message,
+  message: TlcMessage,
   trace: readonly TraceState[],
-  messages: readonly Message[],
+  latest: TlcTranscript['latest'],
 ): Violation | undefined =>
   match(message.code)
     .returnType<Violation | undefined>()
@@ -125,75 +117,81 @@ const violationOf = (
     .with(codes.actionProperty, () => ({ kind: 'action property', name: nameIn(message), trace }))
     .with(codes.temporal, () => ({
       kind: 'temporal property',
-      name: '',
+      name: nameIn(message),
       trace,
-      loop: loopOf(messages, trace),
+      ...loopOf(latest, trace),
     }))
     .with(codes.deadlock, () => ({ kind: 'deadlock', trace }))
     .with(codes.assertion, () => ({ kind: 'assertion', diagnostic: diagnosticOf(message), trace }))
     .with(codes.assumptionFalse, () => ({ kind: 'assumption', diagnostic: diagnosticOf(message) }))
     .otherwise(() => undefined)
 
-/**
- * Returns the output outside of message frames, without progress lines and stack traces. TLC prints
- * the details of a parse error there, while the framed message says only that parsing failed.
- */
-const unframedOutput = (output: string): string =>
-  output
-    .replace(/^@!@!@STARTMSG [\s\S]*?^@!@!@ENDMSG \d+ @!@!@\r?\n?/gm, '')
-    .split('\n')
-    .filter((line) => !/^(Parsing file|Semantic processing|Starting|\s*$|\s+at )/.test(line))
-    .join('\n')
-    .trim()
+/** Returns an error's diagnostic, with a remark if its counterexample was too long to keep. */
+const withoutStates = (error: TlcMessage, { states }: TlcTranscript): Diagnostic => {
+  const remark = `The counterexample is omitted, because it has more than ${count(MAX_CHARACTERS)} characters. Run TLC directly to see it.`
+  return diagnosticOf(states === undefined ? { ...error, text: `${error.text}\n${remark}` } : error)
+}
 
-const endingOf = (output: string, messages: readonly Message[]): Ending => {
-  const trace = messages.filter(({ code }) => code === codes.state).map(({ text }) => stateOf(text))
-  const errors = messages.filter(({ code, isError }) => isError && !contextCodes.has(code))
+const violated = (violation: Violation): Ending => ({ _tag: 'Violated', violation })
+
+/** Returns the ending that TLC's errors show, or undefined if they show none. */
+const failureOf = (transcript: TlcTranscript): Ending | undefined => {
+  const { latest, states } = transcript
+  const trace = (states ?? []).map(stateOf)
+  const errors = transcript.errors.filter(({ code }) => !contextCodes.has(code))
   for (const error of errors) {
-    const violation = violationOf(error, trace, messages)
-    if (violation !== undefined) return { _tag: 'Violated', violation }
+    const violation = violationOf(error, trace, latest)
+    if (violation === undefined) continue
+    const diagnostic = withoutStates(error, transcript)
+    return violated(states === undefined ? { kind: 'unnamed', diagnostic } : violation)
   }
-  const [first] = errors
-  if (first !== undefined && first.code !== codes.parsing) {
-    return { _tag: 'EvaluationError', diagnostic: diagnosticOf(first), trace }
-  }
-  if (messages.some(({ code }) => code === codes.behavior)) {
-    // The counterexample that the distributed server prints is incomplete, so omit it.
-    const text =
-      'Distributed TLC found an error but did not identify it; rerun without --distributed'
-    return {
-      _tag: 'Violated',
-      violation: { kind: 'unnamed', diagnostic: toDiagnostic('TLC', text) },
-    }
-  }
-  if (messages.some(({ code }) => code === codes.success)) return { _tag: 'Complete' }
-  const message = unframedOutput(output) || 'TLC exited without reporting a result'
-  return { _tag: 'EvaluationError', diagnostic: toDiagnostic('TLC', message), trace }
+  // TLC may also evaluate a postcondition after another error has cut the search short.
+  const first = errors.find(({ code }) => code !== codes.postconditionFalse) ?? errors[0]
+  if (first?.code === codes.postconditionFalse)
+    return violated({ kind: 'postcondition', diagnostic: diagnosticOf(first) })
+  if (first !== undefined && first.code !== codes.parsing)
+    return { _tag: 'EvaluationError', diagnostic: withoutStates(first, transcript), trace }
+  if (!transcript.errors.some(({ code }) => code === codes.behavior)) return undefined
+  // The counterexample that the distributed server prints is incomplete, so omit it.
+  const text = 'Distributed TLC found an error but did not identify it; rerun without --distributed'
+  return violated({ kind: 'unnamed', diagnostic: toDiagnostic('TLC', text) })
 }
 
-const numbersIn = (messages: readonly Message[], messageCode: number): readonly number[] => {
-  const text = messages.findLast(({ code }) => code === messageCode)?.text ?? ''
-  return [...text.replaceAll(',', '').matchAll(/\d+/g)].map(([digits]) => Number(digits))
+const endingOf = (transcript: TlcTranscript, queued: number): Ending => {
+  const { errors, latest, unframed } = transcript
+  const failure = failureOf(transcript)
+  if (failure !== undefined) return failure
+  // TLC also reports success if it is told to stop early, for example by TLCSet("exit", TRUE).
+  if (latest.has(codes.success) && errors.length === 0)
+    return queued === 0 ? { _tag: 'Complete' } : { _tag: 'LimitReached', limit: "TLC's search" }
+  // The framed message says only that parsing failed. The details are outside of it.
+  const message = unframed.join('\n').trim() || 'TLC exited without reporting a result'
+  return { _tag: 'EvaluationError', diagnostic: toDiagnostic('TLC', message), trace: [] }
 }
+
+const numbersIn = (text = ''): readonly number[] =>
+  [...text.replaceAll(',', '').matchAll(/\d+/g)].map(([digits]) => Number(digits))
 
 /**
- * Parses TLC's output. Output that reports neither success nor a violation results in an
- * `EvaluationError`. Counts that TLC did not print are 0.
+ * Returns the outcome of a TLC run. Output that reports neither success nor a violation results in
+ * an `EvaluationError`. Counts that TLC did not print are 0.
  *
- * @param output the complete output of TLC in `-tool` mode
  * @param module the name of the root module
  */
-export const parseTlcOutput = (output: string, module: string): ExplorationOutcome => {
-  const messages = messagesOf(output)
-  const [generated = 0, distinct = 0, queued = 0] = numbersIn(messages, codes.counts)
-  const [depth = 0] = numbersIn(messages, codes.depth)
-  const ending = endingOf(output, messages)
+export const outcomeOfTlc = (transcript: TlcTranscript, module: string): ExplorationOutcome => {
+  const [generated = 0, distinct = 0, queued = 0] = numbersIn(transcript.latest.get(codes.counts))
+  const [depth = 0] = numbersIn(transcript.latest.get(codes.depth))
+  const ending = endingOf(transcript, queued)
   return { module, engine: 'tlc', ending, generated, distinct, depth, queued, actions: undefined }
 }
 
-/** Returns true if the output of a distributed TLC server shows that it is ready for workers. */
-export const isServerReady = (output: string): boolean =>
-  messagesOf(output).some(({ code }) => code === codes.serverReady)
+/** Returns the outcome that the complete output of TLC in `-tool` mode shows. */
+export const parseTlcOutput = (output: string, module: string): ExplorationOutcome => {
+  const reader = createTlcReader()
+  reader.openStream()(output)
+  return outcomeOfTlc(reader.end(), module)
+}
 
 /** Returns true if a TLC worker's output shows that it finished. Its exit code is not reliable. */
-export const workerCompleted = (output: string): boolean => output.includes('work completed')
+export const workerCompleted = ({ unframed }: TlcTranscript): boolean =>
+  unframed.some((line) => line.includes('work completed'))

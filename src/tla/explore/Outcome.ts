@@ -38,10 +38,12 @@ export type Violation =
   | { readonly kind: PropertyKind; readonly name: string; readonly trace: readonly TraceState[] }
   | {
       readonly kind: 'temporal property'
-      /** The name of the violated property. Empty if the result comes from TLC, which omits it. */
+      /** The name of the violated property. Empty if TLC found the violation and did not name it. */
       readonly name: string
       readonly trace: readonly TraceState[]
       readonly loop: Loop
+      /** True if TLC printed no loop. `loop` then repeats the last state, which need not be fair. */
+      readonly isPrefix?: true
     }
   | { readonly kind: 'deadlock'; readonly trace: readonly TraceState[] }
   /** A call to `Assert` from the TLC module failed. */
@@ -52,7 +54,7 @@ export type Violation =
     }
   /** An ASSUME is false before the search, or a POSTCONDITION is false after it. */
   | { readonly kind: 'assumption' | 'postcondition'; readonly diagnostic: Diagnostic }
-  /** TLC's distributed mode reported a violation without any details. */
+  /** TLC's counterexample is unavailable, because it is too long or TLC ran in distributed mode. */
   | { readonly kind: 'unnamed'; readonly diagnostic: Diagnostic }
 
 /** The reason that a search stopped. */

@@ -194,6 +194,62 @@ test.serial('explore suggests --library and --spec if TLC cannot find a module',
   t.regex(stderr(), /--library DIR.*--spec FILE/)
 })
 
+/** Runs `explore` with a fake `java` that executes `script`, in which `say` prints a message. */
+const exploreWith = async (script: string, config = '', ...flags: readonly string[]) => {
+  const java = `#!/bin/sh
+say() { printf '@!@!@STARTMSG %s @!@!@\\n%s\\n@!@!@ENDMSG %s @!@!@\\n' "$1:$2" "$3" "$1"; }
+${script}`
+  const { io, stdout, stderr } = memoryIo({
+    'M.cfg': config,
+    'M.tla': '',
+    '/package/.judge/t.jar': '',
+  })
+  const code = await withPrograms({ java }, () =>
+    main(['explore', 'M.cfg', '--engine', 'tlc', ...flags], io),
+  )
+  return { code, stdout: stdout(), stderr: stderr() }
+}
+
+test.serial(
+  'explore stops TLC and rejects a model that checks liveness under symmetry',
+  async (t) => {
+    const { code, stdout, stderr } = await exploreWith(
+      'say 2279 3 dangerous; say 2193 0 done; exec /bin/sleep 1000',
+    )
+    t.deepEqual([code, stdout], [2, ''])
+    t.regex(stderr, /M\.cfg: a temporal PROPERTY cannot be checked with SYMMETRY/)
+  },
+)
+
+test.serial("explore shows TLC's first warnings", async (t) => {
+  const { code, stderr } = await exploreWith(
+    'k=1; while [ $k -le 30 ]; do say 2144 3 "field $k"; k=$((k + 1)); done; say 2193 0 done',
+  )
+  t.is(code, 0)
+  t.deepEqual(stderr.trim().split('\n').slice(19), [
+    'warning: field 20 [TLC2144]',
+    'warning: further warnings are omitted; run TLC directly to see them',
+  ])
+})
+
+test.serial(
+  'explore does not call a counterexample of TLC the shortest, or invent its loop',
+  async (t) => {
+    const { code, stdout } = await exploreWith(
+      'say 2116 1 "Temporal property Safe was violated."; say 2217 4 "1: <Initial predicate>\nx = 0"',
+    )
+    t.is(code, 1)
+    t.regex(stdout, /Temporal property Safe is violated\.\n\nCounterexample \(1 state/)
+    t.notRegex(stdout, /forever/)
+  },
+)
+
+test.serial('distributed TLC honors CHECK_DEADLOCK in the configuration', async (t) => {
+  const script = 'case "$*" in *" -deadlock "*) say 2193 0 done;; *) say 2121 1 deadlock;; esac'
+  t.like(await exploreWith(script, 'CHECK_DEADLOCK FALSE', '--distributed'), { code: 0 })
+  t.like(await exploreWith(script, 'CHECK_DEADLOCK TRUE', '--distributed'), { code: 1 })
+})
+
 test.serial('a missing Java installation is reported with the required version', async (t) => {
   const run = await withPrograms({}, () => runTlc('t.jar', job, '/project'))
   t.deepEqual(
