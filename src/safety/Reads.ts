@@ -1,13 +1,14 @@
 /**
  * The safety rules for read-only queries (§8, dissertation §6.4).
  *
- * A read is stale if it misses an entry that was committed before it began. Proving that usually
- * takes lines in real-time order. In any order, the monitor can confirm that a read is fresh as
- * ReadIndex does: its leader has applied all committed entries, and a quorum still follows it.
+ * A read is stale if it misses an entry that was committed before it began. Unless the read's own
+ * server knew of that commit, proving it takes lines in real-time order. In any order, the monitor
+ * can confirm that a read is fresh as ReadIndex does: its leader has applied all committed entries,
+ * and a quorum still follows it.
  */
 import { assuming, check, count, relyOn, recordGap } from './Findings.ts'
 import { logOf } from './LeaderLogs.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
+import { isStaleRequest, type MonitoredStep } from './MonitoredStep.ts'
 import {
   type IndexFact,
   type LeaderProgress,
@@ -45,6 +46,28 @@ export const recordCommitForReads = (leader: ServerFacts, commit: LogPrefix): vo
   leader.leaderCommit = higher(leaderCommit, commit)
 }
 
+/** Returns the highest index that a step's request shows to be committed, even if it is rejected. */
+const announcedIndex = (step: MonitoredStep): number => {
+  const { message } = step
+  if (message === undefined || isStaleRequest(step, message)) return 0
+  if (message.type === 'InstallSnapshotRequest') return message.lastIncludedIndex ?? 0
+  return message.leaderCommit ?? 0
+}
+
+/** Returns the highest index that a server treats as committed, or 0 if it may have committed it itself. */
+const adoptedIndex = ({ server, state }: MonitoredStep): number => {
+  const { role = 'Leader', commitIndex = 0, lastApplied = 0, snapshot } = state
+  const index = Math.max(commitIndex, lastApplied, snapshot?.lastIncludedIndex ?? 0)
+  // A leader that restarts and resumes its term still need not have applied its own commits.
+  return role !== 'Leader' && index > (server.leaderCommit?.index ?? 0) ? index : 0
+}
+
+const recordLearnedCommit = (step: MonitoredStep): void => {
+  const { server, at } = step
+  const index = Math.max(announcedIndex(step), adoptedIndex(step))
+  if (index > (server.learnedCommit?.index ?? 0)) server.learnedCommit = { index, at }
+}
+
 const progressOf = (monitor: MonitorState, step: MonitoredStep): LeaderProgress | undefined => {
   const { server, ledTerm: term, at } = step
   if (term === undefined) return undefined
@@ -58,8 +81,9 @@ const beginRead = (monitor: MonitorState, step: MonitoredStep): PendingRead => {
   // A leader may serve a read before it has applied the entries that it has committed in its term.
   const mayLead = ledTerm !== undefined || (state.role ?? 'Leader') === 'Leader'
   const isExempt = mayLead && (server.leaderCommit?.term ?? 0) >= server.minTerm
-  let required = higher(server.clientVisible, isExempt ? undefined : server.leaderCommit)
-  const own = required
+  const known = higher(server.clientVisible, server.learnedCommit)
+  const own = higher(known, isExempt ? undefined : server.leaderCommit)
+  let required = own
   if (isRealTime)
     for (const other of monitor.servers.values())
       if (other !== server)
@@ -197,6 +221,8 @@ export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => 
   }
   // A server that has forgotten a later term can confirm a deposed leader.
   if (step.line.diskLost === true) monitor.unreliableRoundAt ??= at
+  // This follows the step's own reads, which may have begun before its message arrived.
+  recordLearnedCommit(step)
   const isVisible = ledTerm !== undefined || served.length > 0
   if (isVisible && index > (server.clientVisible?.index ?? 0)) server.clientVisible = { index, at }
   if (monitor.order === 'real-time' || !monitor.servesReads) return

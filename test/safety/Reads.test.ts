@@ -38,6 +38,51 @@ test('a read need not reflect an entry that is applied after it begins', (t) => 
   t.is(freshness('real-time', begins, leader('s1', 1, [1], at(1, 1)), serves).violated, 0)
 })
 
+const ORDERS = ['per-server', 'causal', 'real-time'] as const
+const empty = follower('s2', 1, [], at(0, 0))
+const request = { type: 'AppendEntriesRequest', source: 's1', term: 1, leaderCommit: 1 } as const
+
+const LESSONS: Readonly<Record<string, TraceLine>> = {
+  'its commitIndex': follower('s2', 1, [1], at(1, 0)),
+  'its lastApplied': { server: 's2', state: { role: 'Follower', currentTerm: 1, lastApplied: 1 } },
+  'a request that it rejects': { ...empty, message: { ...request, prevLogIndex: 1 } },
+  'a request, with no state logged': { server: 's2', message: request },
+  'a snapshot chunk': {
+    ...empty,
+    message: { type: 'InstallSnapshotRequest', source: 's1', term: 1, lastIncludedIndex: 1 },
+  },
+}
+
+for (const [source, learns] of Object.entries(LESSONS))
+  test(`a read reflects a commit that its server knows from ${source}`, (t) => {
+    const committed = leader('s1', 1, [1], at(1, 1))
+    const behind = follower('s2', 1, [1], at(0, 0))
+    const restarts = { ...behind, action: 'Restart' } as const
+    const begins = { ...empty, reads: { begun: ['r'] } }
+    const serves = { ...behind, reads: { served: ['r'] } }
+    const caughtUp = follower('s2', 1, [1], at(1, 1))
+    const elected = leader('s2', 2, [1, 2], at(2, 0))
+    for (const order of ORDERS) {
+      const violations = (...lines: readonly TraceLine[]) =>
+        freshness(order, ...lines, committed).violated
+      t.is(violations(learns, reading(behind)), 1, order)
+      t.is(violations(learns, restarts, reading(behind)), 1, `${order}, after a restart`)
+      t.is(violations(learns, elected, reading(elected)), 1, `${order}, as the next leader`)
+      t.is(violations(learns, reading(caughtUp)), 0, `${order}, after applying it`)
+      t.is(violations(begins, learns, serves), 0, `${order}, after the read began`)
+    }
+  })
+
+test('a read may begin before the message of its own step arrives', (t) => {
+  t.is(freshness('causal', reading({ ...empty, message: request })).violated, 0)
+})
+
+test('a read reflects the commitIndex that the header gives its follower', (t) => {
+  const { state = {} } = follower('s2', 1, [1], at(1, 0))
+  const { rules } = monitorLines([reading({ server: 's2', state })], { initial: { s2: state } })
+  t.is(rules.ReadFreshness.violated, 1)
+})
+
 test('without real-time order, a read is fresh only if a quorum confirms a later round', (t) => {
   const state = leader('s1', 1, [1], at(1, 1))
   const sends = (readRound: number): TraceLine => ({
