@@ -205,12 +205,7 @@ export const notesByKind = ({
     reorderedAt === undefined || header.order === 'per-server'
       ? []
       : [
-          `Line ${reorderedAt.line} receives a message before it is sent, so the search reordered the lines of different servers.`,
-          ...(safety.violations.some(({ assumptions }) => assumptions.includes('causal'))
-            ? [
-                'The violation assumes causal order, so it may be false. Add "order":"per-server" to the header and check again.',
-              ]
-            : []),
+          `Line ${reorderedAt.line} receives a message before it is sent, so the file was checked as one file per server.`,
         ],
     before === 0
       ? []

@@ -3,28 +3,27 @@
  * group is checked as a separate run. Its lines keep the numbers that they have in the file.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { pipe } from 'fp-ts/lib/function.js'
 import { isObject } from '../../trace/Codec.ts'
 import { jsonValue } from '../../trace/Json.ts'
 import { linesOf, type Lines, type NumberedText } from '../../trace/Lines.ts'
 import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
 import type { NamedRun } from './Grouping.ts'
 import { mapFiles, type RunFile, type RunFiles } from './PerServerRun.ts'
-import type { InputProblem, TraceSource } from './TraceSources.ts'
+import { leadingField } from './SharedFile.ts'
+import { filterLines, type InputProblem, type TraceSource } from './TraceSources.ts'
 
 /** The number of Raft groups is limited because the result of every run stays in memory. */
 const MAX_GROUPS = 1_000
 const TOO_MANY_GROUPS = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
 
-/** Matches a group that no nested object or escape precedes, so it cannot be part of another field. */
-const LEADING_GROUP = /^\{(?:[^{\\]*,)?\s?"group":\s?"([^"\\]*)"/
+const leadingGroup = leadingField('group')
 
 /**
  * Returns a line's Raft group, or undefined if it has none. Does not validate the line, because the
  * checker reports invalid JSON later.
  */
 const groupIn = (line: string): string | undefined => {
-  const leading = LEADING_GROUP.exec(line)?.[1]
+  const leading = leadingGroup(line)
   if (leading !== undefined) return leading
   const value = line.includes('"group"') ? jsonValue(line) : undefined
   return isObject(value) && typeof value['group'] === 'string' ? value['group'] : undefined
@@ -64,18 +63,6 @@ async function* linesIn({ open }: TraceSource): AsyncGenerator<Lines<NumberedTex
   const opened = await open()
   if (E.isLeft(opened)) yield opened
   else yield* linesOf(opened.right, MAX_LINE_LENGTH)
-}
-
-async function* filterGroup(
-  batches: AsyncIterable<Lines<NumberedText>>,
-  wanted: string,
-): AsyncGenerator<Lines<NumberedText>, void> {
-  const isWanted = ({ text }: NumberedText): boolean => (groupIn(text) ?? wanted) === wanted
-  for await (const batch of batches)
-    yield pipe(
-      batch,
-      E.map((all) => ({ ...all, lines: all.lines.filter(isWanted) })),
-    )
 }
 
 /** The lines of one Raft group, or those without a group, such as the header. */
@@ -162,7 +149,8 @@ export const createGroupSelector = (maxSize = MAX_KEPT_SIZE): SelectGroup => {
       passes.set(source.file, pass)
     }
     const lines = pass.linesOf(group)
-    if (lines === undefined) return yield* filterGroup(linesIn(source), group)
+    if (lines === undefined)
+      return yield* filterLines(linesIn(source), ({ text }) => (groupIn(text) ?? group) === group)
     for (let at = 0; at < lines.length; at += BATCH_LINES)
       yield E.right({ lines: lines.slice(at, at + BATCH_LINES) })
     if (pass.tornLine !== undefined) yield E.right({ lines: [], tornLine: pass.tornLine })

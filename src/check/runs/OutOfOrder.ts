@@ -1,55 +1,190 @@
-/** Handles a trace that deviates only because its lines were written out of causal order. */
-import type { TraceHeader } from '../../trace/RaftTrace.ts'
-import type { NumberedLine } from '../../trace/OpenTrace.ts'
+/**
+ * Decides whether the lines of a shared file are out of causal order, as when several threads write to it or
+ * per-server files were concatenated. Such a file is checked as one file per server.
+ *
+ * A failure alone is no evidence of that. A leader that commits too early looks correct once its follower's
+ * later acknowledgment is moved up, so the order is given up only if a line receives a message that no earlier
+ * line can have sent, and a trial merge of the servers' lines shows that a later one does.
+ */
+import type { SafetyResult, SafetyViolation } from '../../safety/SafetyResult.ts'
+import type { LineLocation, LineOrder } from '../../trace/RaftTrace.ts'
+import type { CheckedLine } from '../Checker.ts'
+import { isAccepted } from '../deviations/Acceptance.ts'
+import { LOG_MAY_END_EARLY } from '../merge/EndedLogs.ts'
+import { createMessageBalance } from './MessageBalance.ts'
+import type { RunFiles } from './PerServerRun.ts'
+import type { FeedOptions } from './runCheckers.ts'
 import type { RunSearch } from './SearchRun.ts'
-import { scanLines, type TraceSource } from './TraceSources.ts'
+import { isGroupedByServer, splitByServer } from './SharedFile.ts'
+import { scanLines } from './TraceSources.ts'
 
-/** The maximum number of lines that are held in memory to reorder a trace. */
-const MAX_REORDERED_LINES = 50_000
+export const LONG_PIPE =
+  'the lines of different servers are out of order, and the input is too long to reorder as a stream; save it to a file and check that file'
 
-/** Returns each server's lines in their order, or undefined if there are too many. */
-const splitByServer = async (source: TraceSource) => {
-  const logs = new Map<string, NumberedLine[]>()
-  let count = 0
-  for await (const numbered of scanLines(source)) {
-    if (++count > MAX_REORDERED_LINES) return undefined
-    const log = logs.get(numbered.line.server) ?? []
-    logs.set(numbered.line.server, log)
-    log.push(numbered)
-  }
-  return logs
-}
+export const reliesOnOrder = ({ assumptions }: SafetyViolation): boolean =>
+  assumptions.includes('causal') || assumptions.includes('real-time')
 
 /**
- * Searches a trace again if its first failure is a received message that was never sent. When
- * several threads or processes write to one file, a receive can be logged before the matching send,
- * so the lines are split by server and merged in causal order. If the header declares that only each
- * server's own lines are in order, any failure may be due to the order.
- *
- * Returns the new search unless it fails too.
+ * Makes the result of a reordered file inconclusive if a read was stale in the real-time order that its header
+ * declares. One misplaced line disproves that declaration, but does not show that the read was fresh.
  */
-export const searchInCausalOrder = async (
-  source: TraceSource,
-  { order }: TraceHeader,
-  failed: RunSearch,
-  newSearch: (order: NonNullable<TraceHeader['order']>) => RunSearch,
-): Promise<RunSearch | undefined> => {
-  const reasons = failed.tally.firstFailure()?.divergence?.reasons ?? []
-  const mayBeOutOfOrder = order === 'per-server' || reasons.some(({ _tag }) => _tag === 'NeverSent')
-  if (source.peek !== undefined || !mayBeOutOfOrder) return undefined
-  const logs = await splitByServer(source)
-  if (logs === undefined) return undefined
-  // A merge may check a follower's line long after it happened, so its order is not real time.
-  const search = newSearch(order === 'per-server' ? order : 'causal')
-  const { tally } = search
-  await search.merge(
-    Array.from(logs, ([server, lines]) => {
-      const rest = lines.values()
-      return {
-        server,
-        next: () => Promise.resolve(tally.firstFailure() ? undefined : rest.next().value),
-      }
-    }),
+export const withUnsettledReads = (
+  result: SafetyResult,
+  inFileOrder: SafetyResult,
+): SafetyResult =>
+  inFileOrder.violations.some(
+    ({ rule, assumptions }) => rule === 'ReadFreshness' && assumptions.includes('real-time'),
   )
-  return tally.firstFailure() === undefined ? search : undefined
+    ? {
+        ...result,
+        safety: result.violations.length > 0 ? result.safety : 'inconclusive',
+        missing: result.missing ?? 'the lines in real-time order, because a read may be stale',
+      }
+    : result
+
+type OnChecked = NonNullable<FeedOptions['onChecked']>
+
+/** Creates a search that collects no details. */
+export type SearchFactory = (order: LineOrder, onChecked: OnChecked) => Promise<RunSearch>
+
+/** Returns a function that tells whether a line keeps its run from passing. */
+const troubleTest = ({ header }: RunFiles, { strict }: FeedOptions) => {
+  const accept = new Set(header.accept)
+  return (checked: CheckedLine): boolean => {
+    const { stop, divergence, suspicious, benign } = checked
+    const fails = (name: string): boolean => !isAccepted(accept, checked, name)
+    return (
+      stop !== undefined ||
+      divergence?.unexplained.some(({ name }) => fails(name)) === true ||
+      suspicious.some(fails) ||
+      (strict === true && benign.some(fails))
+    )
+  }
+}
+
+/** The number of failing lines after which a trial merge gives up. Each of them can cost many backtracks. */
+const MAX_TRIAL_FAILURES = 10
+
+/** The lines that a trial merge tries to match, with their servers. */
+type Suspects = ReadonlyMap<number, string>
+
+/**
+ * Merges the servers' lines until one of the suspects matches, and returns that line. Returns 'unknown' if the
+ * merge stops at a limit before that.
+ */
+const trialMerge = async (
+  run: RunFiles,
+  suspects: Suspects,
+  isTrouble: (checked: CheckedLine) => boolean,
+  newSearch: SearchFactory,
+): Promise<LineLocation | 'unknown' | undefined> => {
+  let outcome: LineLocation | 'unknown' | undefined
+  let [remaining, failures, isOver] = [suspects.size, 0, false]
+  const search = await newSearch('per-server', (checked) => {
+    const { line, number, divergence, stop } = checked
+    if (isOver) return
+    if (suspects.has(number)) remaining--
+    if (isTrouble(checked)) failures++
+    else if (suspects.has(number)) outcome = { server: line.server, line: number }
+    if (stop !== undefined && stop.reason !== LOG_MAY_END_EARLY.reason) outcome = 'unknown'
+    // The merge breaks a cycle by blaming one of its lines. The others then match, although no order allows them.
+    const isRefuted = remaining === 0 || divergence?.reasons[0]?._tag === 'Circle'
+    isOver = outcome !== undefined || isRefuted || failures >= MAX_TRIAL_FAILURES
+  })
+  const { files } = await splitByServer(run)
+  const logs = files.map(({ server = '', source }) => ({ server, lines: scanLines(source) }))
+  await search.merge(
+    logs.map(({ server, lines }) => ({
+      server,
+      next: async () => (isOver ? undefined : ((await lines.next()).value ?? undefined)),
+    })),
+  )
+  for (const { lines } of logs) await lines.return()
+  return outcome
+}
+
+/** Watches a search that takes the lines in the order of their file. */
+export interface OrderWatch {
+  /** Takes the result of each line. */
+  readonly note: OnChecked
+  /** Examines the order after the first line that does not pass. The search must wait for the promise. */
+  readonly pause: () => Promise<void> | undefined
+  /** Returns a search that ignores its lines once they are known to be out of order. */
+  readonly guard: (search: RunSearch) => RunSearch
+  /** Returns a line that precedes a step on which it depends, if there is one. Call it after the last line. */
+  readonly conclude: (safety: SafetyResult) => Promise<LineLocation | undefined>
+}
+
+export const watchOrder = (
+  run: RunFiles,
+  options: FeedOptions & { readonly safetyOnly?: boolean },
+  newSearch: SearchFactory,
+): OrderWatch => {
+  const [{ source }] = run.files
+  const isTrouble = troubleTest(run, options)
+  // The lines that did not pass since the last examination, and those among them whose message was not sent.
+  const [troubled, unsent] = [new Map<number, string>(), new Map<number, string>()]
+  const balance = createMessageBalance()
+  let hasPaused = false
+  let isGrouped: boolean | undefined
+  let found: LineLocation | undefined
+
+  const findEarlyLine = async (): Promise<LineLocation | undefined> => {
+    const [[line, server] = []] = troubled
+    if (line === undefined || server === undefined) return undefined
+    const isPipe = source.peek !== undefined && options.waitForMore === undefined
+    if (run.header.order === 'per-server' && !isPipe) return { server, line }
+    // In a grouped file, even a line that names no message may precede the step that caused it.
+    isGrouped ??= await isGroupedByServer(source)
+    const suspects = isGrouped ? troubled : unsent
+    if (suspects.size === 0) return undefined
+    // In a growing file, the send may not have been written yet.
+    await options.waitForMore?.()
+    const outcome = await trialMerge(run, suspects, isTrouble, newSearch)
+    if (outcome !== 'unknown') return outcome
+    return isGrouped ? { server, line } : undefined
+  }
+  const examine = async (): Promise<void> => {
+    found ??= await findEarlyLine()
+    for (const lines of [troubled, unsent]) lines.clear()
+  }
+  const note: OnChecked = (checked, isUnsent) => {
+    // A duplicate also exceeds the count, so the count cannot disprove an order that the header declares.
+    const exceedsSends = run.header.order === undefined && balance(checked.line)
+    if (!isTrouble(checked)) return
+    troubled.set(checked.number, checked.line.server)
+    if (exceedsSends || isUnsent()) unsent.set(checked.number, checked.line.server)
+  }
+  const pause = (): Promise<void> | undefined => {
+    if (hasPaused || troubled.size === 0) return undefined
+    hasPaused = true
+    return examine()
+  }
+  /** Searches the lines through a violation that relies on their order, because no search has read them. */
+  const searchEvidence = async ({ violations }: SafetyResult): Promise<void> => {
+    const evidence = violations.filter(reliesOnOrder).flatMap(({ witness }) => witness)
+    if (evidence.length === 0) return
+    const last = Math.max(...evidence.map(({ line }) => line))
+    const search = await newSearch('causal', note)
+    for await (const numbered of scanLines(source)) {
+      if (numbered.number > last || found !== undefined || search.tally.hasStopped()) return
+      search.add(numbered)
+      await (pause() ?? options.pause?.())
+    }
+  }
+  return {
+    note,
+    pause,
+    guard: (search) => ({
+      ...search,
+      add: (line) => {
+        if (found === undefined) search.add(line)
+      },
+    }),
+    conclude: async (safety) => {
+      if (options.safetyOnly) await searchEvidence(safety)
+      await examine()
+      return found
+    },
+  }
 }

@@ -3,7 +3,12 @@ import type { LoggedFields } from '../../safety/LoggedFields.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import { type CheckedLine, createChecker, type MessageStatistics } from '../Checker.ts'
+import {
+  type CheckedLine,
+  type Checker,
+  createChecker,
+  type MessageStatistics,
+} from '../Checker.ts'
 import { type ConformanceResult, type ConformanceTally, createTally } from '../ConformanceResult.ts'
 import {
   createLeadershipTracker,
@@ -38,6 +43,8 @@ export interface RunSearchOptions extends Partial<Pick<CheckLimits, 'perLine' | 
   readonly upTo?: number
   /** Is called between lines. If it returns a promise, the search waits, so that the event loop can run. */
   readonly pause?: () => Promise<void> | undefined
+  /** Receives the result of each line, and a test of whether no sent message fits the one that it receives. */
+  readonly onChecked?: (checked: CheckedLine, isUnsent: () => boolean) => void
 }
 
 export interface SearchDetails {
@@ -80,6 +87,12 @@ const leadershipStepOf = ({ line, number, nodes, stop }: CheckedLine): Leadershi
   stops: stop !== undefined,
 })
 
+/** Returns true if no sent message fits a line. A line that stops the search has no reasons that could tell. */
+const isUnsent = (checker: Checker, { line, number, divergence, stop }: CheckedLine): boolean =>
+  stop?.line === number
+    ? line.message !== undefined && checker.lookAhead(line).messages === 0
+    : divergence?.reasons.some(({ _tag }) => _tag === 'NeverSent') === true
+
 /**
  * Creates the search for one run.
  *
@@ -91,7 +104,7 @@ export const createRunSearch = (
   header: TraceHeader,
   options: RunSearchOptions,
   logged: LoggedFields,
-  isViolationAt: (at: LineLocation) => boolean,
+  isViolationAt: (at: LineLocation) => boolean = () => false,
 ): RunSearch => {
   const { collect = [], explain, upTo = Infinity, pause } = options
   const checker = createChecker(spec, header, limitsOf(options))
@@ -114,6 +127,7 @@ export const createRunSearch = (
     const knownFailures = tally.failures().length
     const hadFailed = knownFailures > 0
     tally.add(checked)
+    options.onChecked?.(checked, () => isUnsent(checker, checked))
     leaders?.add(leadershipStepOf(checked))
     if (checked.number === explain) explanation = explainLine(checked)
     if (!hadFailed && prefix.length <= maxPrefix) prefix.push(checked.line)

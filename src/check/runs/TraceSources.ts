@@ -1,8 +1,9 @@
 /** The input of `checkRuns`: named byte streams, from files, pipes or memory. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Lines, NumberedText, TraceProblem } from '../../trace/Lines.ts'
+import { pipe } from 'fp-ts/lib/function.js'
+import { type Lines, linesOf, type NumberedText, type TraceProblem } from '../../trace/Lines.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
-import { openLines, openTrace } from '../../trace/Read.ts'
+import { MAX_LINE_LENGTH, openLines, openTrace } from '../../trace/Read.ts'
 
 /** An error in the input. */
 export interface InputProblem extends TraceProblem {
@@ -26,6 +27,10 @@ export interface TraceSource {
   readonly peek?: () => Opened
   /** Replaces `open` if only some of the file's lines belong to the trace. */
   readonly readLines?: () => AsyncGenerator<Lines<NumberedText>, void>
+  /** Set if the trace consists of only this server's lines of a shared file. */
+  readonly server?: string
+  /** Returns true if the text of a line shows that it is not one of those. Such a line is not decoded. */
+  readonly skips?: (text: string) => boolean
   /** The whole trace, if it is kept in memory. Its batches can be iterated more than once. */
   readonly decoded?: OpenTrace | undefined
 }
@@ -75,18 +80,38 @@ export const pipeSource = async (
   return { file, peek: buffered, open: () => Promise.resolve(E.right(replay(chunks, rest))) }
 }
 
-/** Reads the header of a source. Returns a problem if it cannot be opened or is invalid. */
-export const openSource = async ({
-  file,
-  open,
-  readLines,
-  decoded,
-}: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
-  if (decoded !== undefined) return E.right(decoded)
-  const inFile = E.mapLeft((problem: TraceProblem): InputProblem => ({ file, ...problem }))
-  if (readLines !== undefined) return inFile(await openLines(readLines()))
+/** Yields the batches with only the lines that satisfy `keeps`. */
+export async function* filterLines<Line>(
+  batches: AsyncIterable<Lines<Line>> | readonly Lines<Line>[],
+  keeps: (line: Line) => boolean,
+): AsyncGenerator<Lines<Line>, void> {
+  for await (const batch of batches)
+    yield E.isLeft(batch)
+      ? batch
+      : E.right({ ...batch.right, lines: batch.right.lines.filter(keeps) })
+}
+
+const openFile = async (source: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
+  const { file, open, readLines, skips } = source
+  const openTexts = async (texts: AsyncGenerator<Lines<NumberedText>, void>) =>
+    pipe(
+      await openLines(skips ? filterLines(texts, ({ text }) => !skips(text)) : texts),
+      E.mapLeft((problem: TraceProblem): InputProblem => ({ file, ...problem })),
+    )
+  if (readLines !== undefined) return openTexts(readLines())
   const bytes = await open()
-  return E.isLeft(bytes) ? bytes : inFile(await openTrace(bytes.right))
+  return E.isLeft(bytes) ? bytes : openTexts(linesOf(bytes.right, MAX_LINE_LENGTH))
+}
+
+/** Reads the header of a source. Returns a problem if it cannot be opened or is invalid. */
+export const openSource = async (
+  source: TraceSource,
+): Promise<E.Either<InputProblem, OpenTrace>> => {
+  const { decoded, server } = source
+  const opened = decoded === undefined ? await openFile(source) : E.right(decoded)
+  if (server === undefined || E.isLeft(opened)) return opened
+  const batches = filterLines(opened.right.batches, ({ line }) => line.server === server)
+  return E.right({ ...opened.right, batches })
 }
 
 /** Returns all bytes of a source, or undefined if it exceeds `maxBytes` or can be read only once. */

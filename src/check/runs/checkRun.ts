@@ -1,5 +1,6 @@
 /** Checks one run: feeds its lines to the safety monitor, the progress tracker and the search. */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { OptionName } from '../../raft/Constants.ts'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
@@ -9,51 +10,40 @@ import {
   type LoggedFields,
   noteFields,
 } from '../../safety/LoggedFields.ts'
-import type { SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
-import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import type { LineLocation, LineOrder, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates, noEvent } from '../../trace/Read.ts'
 import type { ConformanceResult } from '../ConformanceResult.ts'
 import type { ProgressResult } from '../../progress/ProgressResult.ts'
-import { createProgressTracker } from '../../progress/ProgressTracker.ts'
 import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
 import { searchHeaderOf } from '../state/PendingReads.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
 import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
-import {
-  missingLines,
-  type Obstacle,
-  obstacleIn,
-  type SkippedLine,
-  stopAtObstacle,
-} from './Obstacles.ts'
+import { missingLines, type Obstacle, type SkippedLine, stopAtObstacle } from './Obstacles.ts'
 import { omissionAt } from './Omissions.ts'
-import { searchInCausalOrder } from './OutOfOrder.ts'
-import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
-import { createRepeatedHeaders, failingLinesOf } from './RepeatedHeaders.ts'
-import { openRun, readInBatches, readInStep, type RunReader } from './RunReader.ts'
 import {
-  createRunSearch,
-  type RunSearch,
-  type RunSearchOptions,
-  type SearchDetails,
-} from './SearchRun.ts'
+  LONG_PIPE,
+  type OrderWatch,
+  reliesOnOrder,
+  type SearchFactory,
+  watchOrder,
+  withUnsettledReads,
+} from './OutOfOrder.ts'
+import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
+import { failingLinesOf } from './RepeatedHeaders.ts'
+import { type FeedOptions, runCheckers } from './runCheckers.ts'
+import { createRunSearch, type RunSearch, type SearchDetails } from './SearchRun.ts'
+import { splitByServer } from './SharedFile.ts'
 import { createTolerantMonitor } from './TolerantMonitor.ts'
 import { decodeSources, type InputProblem, scanLines } from './TraceSources.ts'
 import { findUndeclaredOption } from './UndeclaredOption.ts'
 
-export interface RunOptions extends RunSearchOptions, CheckPolicy {
+export interface RunOptions extends FeedOptions, CheckPolicy {
   /** Runs only the safety monitor. */
   readonly safetyOnly?: boolean
-  /**
-   * Set if the files are still growing. It is called when all available lines have been checked and
-   * the run has not failed, and resolves to true to read the files again.
-   */
-  readonly waitForMore?: () => Promise<boolean>
-  /** Is called after each line with the number of lines that the safety monitor has read. */
-  readonly onProgress?: (events: number) => void
   /** Is called at most once, if a long run violates a rule that is not waived. The check continues. */
   readonly onViolation?: (violation: EarlyViolation) => void
 }
@@ -80,7 +70,7 @@ export interface CheckedRun extends Partial<SearchDetails> {
   readonly witness: readonly (TraceLocation & { readonly content: TraceLine })[]
   /** A known logging mistake that fits the most serious failure. It does not affect the verdict. */
   readonly loggingMistake?: LoggingMistake | undefined
-  /** The first line that receives a message before it is sent, if the lines had to be reordered. */
+  /** A line that precedes a step on which it depends, if the file was checked as one file per server. */
   readonly reorderedAt?: LineLocation
   /** An option that the header lacks, and with which the first failing line would not fail. */
   readonly undeclaredOption?: OptionName | undefined
@@ -143,11 +133,13 @@ const previewFields = async ({ header, files }: RunFiles) => {
   return logged
 }
 
+const orderOf = ({ header, files }: RunFiles): LineOrder =>
+  files.length > 1 ? 'per-server' : (header.order ?? 'causal')
+
 const monitorFor = (run: RunFiles, { waitForMore }: RunOptions, logged: LoggedFields) => {
   const { header, files } = run
   const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
-  if (files.length === 1)
-    return createTolerantMonitor(header, header.order ?? 'causal', headerAt, logged)
+  if (files.length === 1) return createTolerantMonitor(header, orderOf(run), headerAt, logged)
   // Files that are still growing do not yet show every server's last steps.
   const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !waitForMore)
   return createTolerantMonitor({ ...header, complete }, 'per-server', headerAt, logged)
@@ -175,104 +167,6 @@ const readWitness = async (
   return found
 }
 
-/** The consumers of a run's lines. */
-interface Checkers {
-  readonly monitor: SafetyMonitor
-  readonly search: RunSearch | undefined
-  /** Returns true if the files should be read again. */
-  readonly waitForMore: () => Promise<boolean>
-  /** Returns true if the files are growing and the verdict can no longer be `passed`. */
-  readonly isDecided: () => boolean
-}
-
-/** Reads all files once. Returns the lines that were ignored, or the first problem. */
-const readRun = async (
-  run: RunFiles,
-  onLine: Parameters<typeof openRun>[1],
-  consume: (reader: RunReader) => Promise<void>,
-): Promise<E.Either<InputProblem, Pick<RunReader, 'tornLines' | 'skipped'>>> => {
-  const reader = await openRun(run, onLine)
-  if (E.isLeft(reader)) return reader
-  await consume(reader.right).finally(reader.right.close)
-  const problem = reader.right.problem()
-  const { tornLines, skipped } = reader.right
-  return problem === undefined ? E.right({ tornLines, skipped }) : E.left(problem)
-}
-
-/**
- * Returns true if the monitor may read ahead of the search. A growing file is checked only up to its
- * first failure, and the HTML report asks the monitor about each line as the search reaches it.
- */
-const mayReadAhead = ({ waitForMore, collect = [] }: RunOptions): boolean =>
-  waitForMore === undefined && !collect.includes('recent')
-
-/** Feeds the search, if there is one. Reading a line also feeds the monitor. */
-const consumeLines = async (
-  reader: RunReader,
-  options: RunOptions,
-  checkers: Checkers,
-): Promise<void> => {
-  const { monitor, search, isDecided } = checkers
-  const waitForMore = async () => reader.problem() === undefined && checkers.waitForMore()
-  const logs = reader.files.map(({ server = '', next }) => ({
-    server,
-    next: () => (isDecided() ? Promise.resolve(undefined) : next()),
-  }))
-  const [only, another] = logs
-  if (search !== undefined && another !== undefined) await search.merge(logs, waitForMore)
-  else if (search !== undefined && mayReadAhead(options))
-    for (const file of reader.files) await readInBatches(file, search.add, options.pause)
-  else if (search !== undefined && only !== undefined)
-    do
-      for (let line; (line = await only.next()) !== undefined;) {
-        search.add(line)
-        const paused = options.pause?.()
-        if (paused !== undefined) await paused
-      }
-    while (await waitForMore())
-  // The monitor reads every line, even if the search has stopped.
-  do if (!isDecided()) await readInStep(reader, monitor.pick)
-  while (search === undefined && (await waitForMore()))
-}
-
-/** Runs the monitor, the progress tracker and the search. Returns the first problem, if any. */
-const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checkers) => {
-  const { monitor, search } = checkers
-  const { upTo = Infinity } = options
-  const tracker = createProgressTracker(run.header)
-  const headers = createRepeatedHeaders()
-  let events = 0
-  let obstacle: Obstacle | undefined
-  const feedMonitor: Parameters<typeof openRun>[1] = (file, numbered) => {
-    const { line, number } = numbered
-    const at = { file, line: number }
-    monitor.add(line, at)
-    headers.add(file, numbered)
-    obstacle ??= obstacleIn(run.header, numbered)
-    if (number <= upTo) tracker.add(line, at)
-    options.onProgress?.(++events)
-  }
-  // The merge reads per-server files in an order of its own. The monitor gets a separate pass where
-  // possible, so that its result does not depend on the search.
-  const readsTwice =
-    search !== undefined &&
-    run.files.length > 1 &&
-    !options.waitForMore &&
-    run.files.every(({ source }) => !source.peek)
-  const first = readsTwice ? { ...checkers, search: undefined } : checkers
-  const ignored = await readRun(run, feedMonitor, (reader) => consumeLines(reader, options, first))
-  if (E.isLeft(ignored)) return ignored
-  const safety = monitor.finish()
-  const second = readsTwice
-    ? await readRun(
-        run,
-        () => options.onProgress?.(events),
-        ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
-      )
-    : ignored
-  return E.as(second, { safety, progress: tracker.result(), obstacle, headers, ...ignored.right })
-}
-
 /** Returns the first error in a run's resolved header or in the options for that run. */
 const findSetupProblem = (
   { name, header, files }: RunFiles,
@@ -293,26 +187,10 @@ const findSetupProblem = (
 const hasEnded = (search: RunSearch | undefined): boolean =>
   search !== undefined && (search.tally.firstFailure() !== undefined || search.tally.hasStopped())
 
-/** Returns the result of a search, or of a second one if the lines were only out of order. */
-const resultOfSearch = async (
-  { header, files }: RunFiles,
-  search: RunSearch,
-  newSearch: (order: NonNullable<TraceHeader['order']>) => RunSearch,
-) => {
-  const result = search.result()
-  const failure = search.tally.firstFailure()
-  // The analysis of leadership needs the lines in the order of the file.
-  if (failure === undefined || files.length > 1 || result.leadership !== undefined) return result
-  const reordered = await searchInCausalOrder(files[0].source, header, search, newSearch)
-  if (reordered === undefined) return result
-  if (!reordered.tally.hasStopped()) return { ...reordered.result(), reorderedAt: failure.first }
-  return header.order === 'per-server' ? reordered.result() : result
-}
-
 /** Makes a search inconclusive if an obstacle or an omitted field may have caused its first failure. */
 const reviewFailure = async (
   run: RunFiles,
-  { failing, conformance: found, ...details }: Awaited<ReturnType<typeof resultOfSearch>>,
+  { failing, conformance: found, ...details }: ReturnType<RunSearch['result']>,
   obstacle: Obstacle | undefined,
   { strict, isInferred }: { readonly strict: boolean; readonly isInferred: boolean },
 ) => {
@@ -352,7 +230,8 @@ const withViolationReport = (
       onProgress?.(events)
       if (isReported || ++lines % VIOLATION_INTERVAL !== 0) return
       const found = violation()
-      if (found === undefined) return
+      // The check may yet find that the file is out of order, and withdraw such a violation.
+      if (found === undefined || reliesOnOrder(found)) return
       isReported = true
       onViolation({ run: name, rule: found.rule, at: found.witness.at(-1) })
     },
@@ -369,6 +248,86 @@ const noEventsIn = (
   return { file: name, ...noEvent, ...(isIdle && { isEmptyRun: true }) }
 }
 
+/** What every pass over a run's lines needs. */
+interface RunSetup {
+  readonly options: RunOptions
+  readonly policy: CheckPolicy
+  readonly logged: LoggedFields
+  readonly searchHeader: TraceHeader
+  /** Compiles the specification on its first call. */
+  readonly spec: () => Promise<CompiledSpec>
+}
+
+/** Returns a function that creates a search with the run's limits, which collects no details. */
+const bareSearchOf =
+  ({
+    options: { collect: _collect, ...options },
+    logged,
+    searchHeader,
+    spec,
+  }: RunSetup): SearchFactory =>
+  async (order, onChecked) =>
+    createRunSearch(await spec(), { ...searchHeader, order }, { ...options, onChecked }, logged)
+
+/** Runs the monitor and the search on a run's files. The search ends if `order` finds them out of order. */
+const examine = async (run: RunFiles, setup: RunSetup, order?: OrderWatch) => {
+  const { options, policy, logged, searchHeader } = setup
+  const monitor = monitorFor(run, options, { ...logged })
+  const violation = () => monitor.violations().find((each) => !isWaived(each, policy))
+  const isViolationAt = (at: LineLocation): boolean => {
+    const last = violation()?.witness.at(-1)
+    return last?.line === at.line && last.file === locate(run, at).file
+  }
+  const unwatched = options.safetyOnly
+    ? undefined
+    : createRunSearch(
+        await setup.spec(),
+        { ...searchHeader, order: orderOf(run) },
+        { ...options, ...(order && { onChecked: order.note }) },
+        logged,
+        isViolationAt,
+      )
+  const search = unwatched && (order?.guard(unwatched) ?? unwatched)
+  const isDecided = (): boolean =>
+    options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))
+  const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true
+  const feeding = {
+    ...withViolationReport(run, options, violation),
+    pause: () => order?.pause() ?? options.pause?.(),
+  }
+  const monitored = await runCheckers(run, feeding, { monitor, search, waitForMore, isDecided })
+  return pipe(
+    monitored,
+    E.map((result) => ({ ...result, run, search, impossibleAt: monitor.firstImpossible() })),
+  )
+}
+
+/** Examines a run as it is, and again as one file per server if its shared file is out of order. */
+const examineInOrder = async (run: RunFiles, setup: RunSetup) => {
+  const { options } = setup
+  // The analysis of leadership needs the lines in the order of the file.
+  const mayReorder = run.files.length === 1 && options.collect?.includes('leadership') !== true
+  const order = mayReorder ? watchOrder(run, options, bareSearchOf(setup)) : undefined
+  const first = await examine(run, setup, order)
+  const reorderedAt = E.isRight(first) ? await order?.conclude(first.right.safety) : undefined
+  if (E.isLeft(first) || reorderedAt === undefined) return first
+  const [{ source }] = run.files
+  if (source.peek !== undefined && options.waitForMore === undefined)
+    return E.left<InputProblem>({ file: source.file, line: reorderedAt.line, message: LONG_PIPE })
+  const { tornLines, skipped, headers, safety } = first.right
+  return pipe(
+    await examine(await splitByServer(run), setup),
+    E.map((second) => ({
+      ...second,
+      safety: withUnsettledReads(second.safety, safety),
+      tornLines,
+      skipped,
+      headers,
+      reorderedAt,
+    })),
+  )
+}
+
 /** Checks one run. Returns a problem if its input is invalid or has no events. */
 export const checkRun = async (
   given: RunFiles,
@@ -381,48 +340,30 @@ export const checkRun = async (
   if (problem !== undefined) return E.left(problem)
   const { accept = [], waive = [] } = header
   const policy = { accept, waive, strict: options.strict === true, require: options.require ?? [] }
-
-  const logged = await previewFields(run)
-  const monitor = monitorFor(run, options, { ...logged })
-  const violation = () => monitor.violations().find((each) => !isWaived(each, policy))
-  const isViolationAt = (at: LineLocation): boolean => {
-    const last = violation()?.witness.at(-1)
-    return last?.line === at.line && last.file === locate(run, at).file
-  }
-  const spec = options.safetyOnly ? undefined : createSpecCache(await raftSpecification())(header)
   const searchHeader = searchHeaderOf(given.header, header)
-  const newSearch =
-    spec &&
-    ((order: NonNullable<TraceHeader['order']>) =>
-      createRunSearch(spec, { ...searchHeader, order }, options, logged, isViolationAt))
-  const search = newSearch?.(run.files.length > 1 ? 'per-server' : (header.order ?? 'causal'))
-  const isDecided = (): boolean =>
-    options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))
-  const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true
+  let compiled: CompiledSpec | undefined
+  const spec = async () => (compiled ??= createSpecCache(await raftSpecification())(header))
+  const logged = await previewFields(run)
 
-  const reporting = withViolationReport(run, options, violation)
-  const monitored = await runCheckers(run, reporting, { monitor, search, waitForMore, isDecided })
-  if (E.isLeft(monitored)) return monitored
-  const { safety, progress, tornLines, skipped, headers } = monitored.right
-  if (safety.events === 0) return E.left(noEventsIn(run, monitored.right))
-  const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
-  const obstacle = missingLines(header, skipped) ?? monitored.right.obstacle
+  const examined = await examineInOrder(run, { options, policy, logged, searchHeader, spec })
+  if (E.isLeft(examined)) return examined
+  const { run: read, search, obstacle: shown, headers, ...found } = examined.right
+  const { safety, skipped } = found
+  if (safety.events === 0) return E.left(noEventsIn(run, found))
+  const obstacle = missingLines(header, skipped) ?? shown
   const review = { strict: policy.strict, isInferred: given.header.options === undefined }
   const reviewed =
-    searched && (await reviewFailure({ ...run, header: searchHeader }, searched, obstacle, review))
+    search &&
+    (await reviewFailure({ ...read, header: searchHeader }, search.result(), obstacle, review))
   return E.right({
     run: given,
     header,
     policy,
-    safety,
-    progress,
-    tornLines,
-    skipped,
+    ...found,
     ...reviewed,
-    impossibleAt: monitor.firstImpossible(),
     secondRunAt: headers.before(failingLinesOf(run, safety, reviewed?.conformance, policy)),
     verdict: verdictOf(safety, reviewed?.conformance, policy),
     witness: await readWitness(run, safety, policy),
-    loggingMistake: await findLoggingMistake(run, safety, reviewed?.conformance, policy),
+    loggingMistake: await findLoggingMistake(read, safety, reviewed?.conformance, policy),
   })
 }

@@ -125,7 +125,7 @@ const cases: readonly Case[] = [
     /commitIndex-higher/,
   ],
   ['concatenated files may end early', inOneFile(declaring('"order":"per-server"')), 3],
-  ['a file in causal order lacks a send', inOneFile((text) => text), 1],
+  ['files that are concatenated without a declaration may end early', inOneFile((text) => text), 3],
 
   ['on-apply membership', trace('on-apply'), 0],
   [

@@ -110,5 +110,8 @@ test('a file, standard input, checkTrace and the site give the same results', as
 test('a receive that is logged before its send is reported as reordered', async (t) => {
   const { stdout } = await checkText(read('receive-before-send'))
   t.is(headlinesOf(stdout)[1], 'run.ndjson: conformance: conforms')
-  t.regex(stdout, /\n {2}Line 2 receives a message before it is sent, so the search reordered/)
+  t.regex(
+    stdout,
+    /\n {2}Line 2 receives a message before it is sent, so the file was checked as one/,
+  )
 })

@@ -1,0 +1,170 @@
+/** Tests that a shared file whose lines are out of order has the result of per-server files. */
+import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import { checkRuns } from '../../../src/check/runs/checkRuns.ts'
+import { textSource } from '../../../src/check/runs/TraceSources.ts'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { checkedRunOf, failuresOf, findingsOf } from '../TestTraces.ts'
+import { fromMessages, type HeaderAndLines, readLines, REMOVALS } from './Removals.ts'
+
+const textOf = (lines: readonly object[]): string =>
+  lines.map((line) => `${JSON.stringify(line)}\n`).join('')
+
+const grouped = ([header, ...lines]: HeaderAndLines): HeaderAndLines => [
+  header,
+  ...lines.toSorted((a, b) => a.server.localeCompare(b.server)),
+]
+
+/** Exchanges a line, given by its number in the file, with the next one. */
+const swapped = (trace: HeaderAndLines, number: number): readonly object[] =>
+  trace.toSpliced(number - 1, 2, ...trace.slice(number - 1, number + 1).reverse())
+
+const declaring = ([header, ...lines]: HeaderAndLines, more: Partial<TraceHeader>) =>
+  [{ ...header, ...more }, ...lines] as const
+
+const HEADER = { format: 'raft-trace', version: 1, servers: ['a', 'b', 'c'] } as const
+const state = (role: 'Candidate' | 'Follower' | 'Leader', lastLogIndex = 0, commitIndex = 0) =>
+  ({
+    currentTerm: 1,
+    votedFor: 'a',
+    role,
+    lastLogIndex,
+    lastLogTerm: Math.min(lastLogIndex, 1),
+    commitIndex,
+  }) as const
+
+const [toB, toA] = [
+  { source: 'a', dest: 'b', term: 1 },
+  { source: 'b', dest: 'a', term: 1 },
+]
+const ask = { type: 'RequestVoteRequest', ...toB, lastLogIndex: 0, lastLogTerm: 0 } as const
+const vote = { type: 'RequestVoteResponse', ...toA, voteGranted: true } as const
+
+/** Returns the lines in which leader a replicates one more entry to b, and commits it. */
+const replicate = (index: number): readonly TraceLine[] => {
+  const previous = index - 1
+  const request = {
+    type: 'AppendEntriesRequest',
+    ...toB,
+    prevLogIndex: previous,
+    prevLogTerm: Math.min(previous, 1),
+    entries: [{ term: 1, value: 'x' }],
+    leaderCommit: previous,
+  } as const
+  const ack = { type: 'AppendEntriesResponse', ...toA, success: true, matchIndex: index } as const
+  return [
+    {
+      server: 'a',
+      action: 'ClientRequest',
+      state: state('Leader', index, previous),
+      sent: [request],
+    },
+    { server: 'b', message: request, state: state('Follower', index, previous), sent: [ack] },
+    { server: 'a', message: ack, state: state('Leader', index, index), sent: [] },
+  ]
+}
+
+const RUN: HeaderAndLines = [
+  { ...HEADER, complete: ['steps'] },
+  { server: 'a', action: 'Timeout', state: state('Candidate'), sent: [ask] },
+  { server: 'b', message: ask, state: state('Follower'), sent: [vote] },
+  { server: 'a', message: vote, state: state('Leader'), sent: [] },
+  ...replicate(1),
+  ...replicate(2),
+]
+
+const STYLES = {
+  'every field': RUN,
+  'no sent': REMOVALS.sent(RUN),
+  'no matchIndex': fromMessages('matchIndex')(RUN),
+  'neither sent nor matchIndex': REMOVALS.sent(fromMessages('matchIndex')(RUN)),
+}
+
+for (const [style, trace] of Object.entries(STYLES))
+  test(`a correct run with ${style} passes wherever a receive precedes its send`, async (t) => {
+    const orders = [grouped(trace), ...[2, 3, 5, 6, 8, 9].map((line) => swapped(trace, line))]
+    for (const lines of orders)
+      for (const safetyOnly of [false, true]) {
+        const { verdict, explanation } = await checkTrace(textOf(lines), { safetyOnly })
+        t.is(verdict, 'passed', explanation)
+      }
+  })
+
+test('a file that is grouped by server passes even if no line names a message', async (t) => {
+  const run = await checkedRunOf(grouped(REMOVALS.action(REMOVALS.sent(REMOVALS.message(RUN)))))
+  t.is(run.verdict, 'passed')
+})
+
+test('a declared order is disregarded once a line disproves it', async (t) => {
+  for (const order of ['causal', 'real-time'] as const)
+    t.like(await checkedRunOf(swapped(declaring(RUN, { order }), 9)), {
+      verdict: 'passed',
+      reorderedAt: { server: 'a', line: 9 },
+    })
+})
+
+test('a bug after a misplaced line is blamed alone', async (t) => {
+  const trace = readLines('test/check/runs/cases/bug-after-swapped-lines.ndjson')
+  for (const lines of [trace, declaring(trace, { order: 'per-server' })])
+    t.deepEqual(failuresOf(await checkedRunOf(lines)), [
+      'AdvanceCommitIndex.disabled-by-currentTerm at 25',
+    ])
+})
+
+test('a bug before a misplaced line is blamed alone', async (t) => {
+  const bug = { server: 'c', action: 'Restart', state: { currentTerm: 1 } }
+  const run = await checkedRunOf(swapped(RUN, 9).toSpliced(1, 0, bug))
+  t.deepEqual(findingsOf(run).violations, [])
+  t.deepEqual(failuresOf(run), ['stepped-down-without-cause at 2'])
+})
+
+test('an early commit in an ordered file fails, although another order would allow it', async (t) => {
+  const commit = { server: 'a', action: 'AdvanceCommitIndex', state: state('Leader', 2, 2) }
+  for (const safetyOnly of [false, true]) {
+    const run = await checkedRunOf([...RUN.slice(0, 8), commit, ...RUN.slice(8)], { safetyOnly })
+    t.deepEqual(findingsOf(run).violations, ['CommitQuorum at 9'])
+    t.is(run.reorderedAt, undefined)
+  }
+})
+
+test('a duplicate does not disprove a declared order', async (t) => {
+  const trace = declaring(STYLES['no matchIndex'], { order: 'causal' })
+  t.is((await checkedRunOf(swapped(trace, 9))).verdict, 'failed')
+})
+
+test('a message that no line sends fails an ordered file, even if it may end early', async (t) => {
+  const run = await checkedRunOf([HEADER, ...RUN.slice(1).toSpliced(7, 1)])
+  t.regex(failuresOf(run).join(), /^AppendEntriesResponse\.\S+ at 9$/)
+  t.is(run.reorderedAt, undefined)
+})
+
+test('a misplaced line does not let a read pass that is stale in the declared order', async (t) => {
+  const read = {
+    server: 'c',
+    reads: { begun: ['r'] },
+    state: { currentTerm: 0, role: 'Follower', commitIndex: 0 },
+  }
+  const trace = swapped(declaring(RUN, { order: 'real-time' }), 9)
+  const { verdict, explanation } = await checkTrace(
+    textOf([...trace, read, { ...read, reads: { served: ['r'] } }]),
+  )
+  t.is(verdict, 'inconclusive')
+  t.regex(explanation, /Log the lines in real-time order/)
+})
+
+test('a file that is too long to keep in memory is reordered', async (t) => {
+  const padded = RUN.map((line, k) => (k === 0 ? line : { ...line, note: 'x'.repeat(1 << 18) }))
+  const run = await checkedRunOf(grouped([RUN[0], ...(padded.slice(1) as TraceLine[])]))
+  t.like(run, { verdict: 'passed', safety: { events: RUN.length - 1 } })
+})
+
+test('a stream that cannot be read again is unusable if it is out of order', async (t) => {
+  const source = textSource('pipe', textOf(swapped(RUN, 3)))
+  const runs = await checkRuns([{ ...source, peek: source.open }])
+  const checked = E.isRight(runs) ? await runs.right[0]?.check() : runs
+  t.regex(
+    checked !== undefined && E.isLeft(checked) ? checked.left.message : '',
+    /save it to a file/,
+  )
+})
