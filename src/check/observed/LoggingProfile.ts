@@ -27,8 +27,10 @@ export interface LoggingProfile {
   readonly loggedRequests: Readonly<Record<'sent' | 'received', LoggedRequests>>
   /** The latest commitIndex that the trace shows for each server since it last started, or else 0. */
   readonly loggedCommits: ReadonlyMap<string, number>
-  /** The servers that have logged lastApplied. Undefined unless the header has `"complete":["changes"]`. */
-  readonly logsApplied: ReadonlySet<string> | undefined
+  /** True if the header has `"complete":["changes"]`. */
+  readonly logsChanges: boolean
+  /** The servers that have logged lastApplied. */
+  readonly logsApplied: ReadonlySet<string>
   /** True once any line of the run has logged a digest. */
   readonly logsDigests: boolean
   /** True for a server that has a line with neither an action nor a message, and has never logged a snapshot. */
@@ -49,7 +51,8 @@ export const createLoggingProfile = (header: TraceHeader): LoggingProfile => ({
     received: { hasPosition: false, omitsFields: false },
   },
   loggedCommits: new Map(header.servers.map((id) => [id, header.initial?.[id]?.commitIndex ?? 0])),
-  logsApplied: header.complete?.includes('changes') ? new Set() : undefined,
+  logsChanges: header.complete?.includes('changes') === true,
+  logsApplied: new Set(),
   logsDigests: false,
   mayHideSnapshots: new Map(),
   loggedReadFields: new Set(),
@@ -122,7 +125,7 @@ const trackLoggedCommit = ({ undo, loggedCommits }: TrackedProfile, line: TraceL
 export const trackLoggedFields = (profile: TrackedProfile, line: TraceLine): void => {
   const { undo, options, logsMessages, logsApplied, logsRounds } = profile
   if (line.message !== undefined) undo.add(logsMessages, line.server)
-  if (logsApplied && line.state?.lastApplied !== undefined) undo.add(logsApplied, line.server)
+  if (line.state?.lastApplied !== undefined) undo.add(logsApplied, line.server)
   if (line.digest !== undefined && !profile.logsDigests) undo.assign(profile, 'logsDigests', true)
   trackLoggedCommit(profile, line)
   if (options.Compaction) trackHiddenSnapshots(profile, line)

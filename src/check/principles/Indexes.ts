@@ -301,7 +301,8 @@ export const adoptLoggedSnapshot: Extension = (step) => {
   const n = snapshot?.lastIncludedIndex ?? 0
   // In a run that logs every change of lastApplied, an omission means that nothing was applied. A server
   // that takes its snapshot at commitIndex instead would otherwise pass.
-  const isUnknown = lastApplied === undefined && (step.context.logsApplied?.size ?? 0) === 0
+  const { logsChanges, logsApplied } = step.context
+  const isUnknown = lastApplied === undefined && !(logsChanges && logsApplied.size > 0)
   const applied = isUnknown ? applyThrough(step, n) : step
   return applied && snapshotAt(applied, n)
 }

@@ -1,0 +1,108 @@
+/**
+ * Verifies the contents of snapshots that were made on demand. A leader that sends old contents under a new
+ * index logs the same steps as a correct one, so only digests can tell them apart. The receiver's digest must
+ * equal, at the same index, that of a state machine which does not stem from an unverified snapshot. Two
+ * followers that install the same wrong snapshot would otherwise verify each other.
+ *
+ * The safety monitor reports digests that differ.
+ */
+import { createWindow } from '../../safety/Window.ts'
+import { namesOf, type TraceHeader } from '../../trace/RaftTrace.ts'
+import type { CheckedLine } from '../Checker.ts'
+import { lastIncluded } from '../observed/ServerView.ts'
+import { SNAPSHOT_UNVERIFIED } from '../principles/Deviations.ts'
+import type { SearchStop } from '../reasons/InconclusiveReasons.ts'
+import type { SnapshotTransfer } from './SnapshotTransfers.ts'
+
+/** The installation of a snapshot that was made on demand. */
+interface Installation extends SnapshotTransfer {
+  readonly line: number
+  /** The origin of a state machine with an equal digest. These links form a union-find structure. */
+  agreesWith?: Origin
+}
+
+/** The latest installation that a state machine stems from, or `log` if it stems only from entries. */
+type Origin = Installation | 'log'
+
+const rootOf = (origin: Origin): Origin => {
+  let root = origin
+  while (root !== 'log' && root.agreesWith !== undefined) root = root.agreesWith
+  return root
+}
+
+const unite = (a: Origin, b: Origin): void => {
+  const [first, second] = [rootOf(a), rootOf(b)]
+  if (first === second) return
+  if (second !== 'log') second.agreesWith = first
+  else if (first !== 'log') first.agreesWith = second
+}
+
+const keyOf = ({ dest, index }: SnapshotTransfer): string => `${index} ${dest}`
+
+const describeInstallation = ({ source, dest, index, line }: Installation): SearchStop => ({
+  server: dest,
+  line,
+  reason: `${dest} installed a snapshot through index ${index} that ${source ?? 'the leader'} made on demand, and no pair of digests verifies its contents`,
+  remedy: `log "lastApplied" and "digest" on every server whenever they change, so that ${dest} and a server that applied the entries have a digest at the same index, ${index} or later`,
+})
+
+export interface SnapshotVerifier {
+  /** Takes each line in the order of checking. */
+  readonly add: (checked: CheckedLine) => void
+  /** Returns the first installation that the lines so far do not verify, if there is one. */
+  readonly firstUnverified: () => SearchStop | undefined
+}
+
+/** Returns undefined if the run has no snapshots, or accepts `snapshot-unverified` for any action. */
+export const createSnapshotVerifier = ({
+  options = [],
+  accept = [],
+}: Pick<TraceHeader, 'options' | 'accept'>): SnapshotVerifier | undefined => {
+  if (!options.includes('Compaction')) return undefined
+  if (accept.some((name) => name.endsWith(SNAPSHOT_UNVERIFIED))) return undefined
+  const onDemand = new Set<string>()
+  const installations: Installation[] = []
+  const origins = new Map<string, Origin>()
+  const originOf = (server: string): Origin => origins.get(server) ?? 'log'
+  /** The first digest at each index. Any later one must equal it, or the run violates a safety rule. */
+  const digests = createWindow<{ readonly digest: string; readonly origin: Origin }>()
+
+  const install = (transfer: SnapshotTransfer, line: number): void => {
+    const { source, dest } = transfer
+    if (onDemand.has(keyOf(transfer))) {
+      const installation = { ...transfer, line }
+      installations.push(installation)
+      origins.set(dest, installation)
+    } else if (source !== undefined) origins.set(dest, originOf(source))
+  }
+  const compare = (index: number, digest: string, origin: Origin): void => {
+    // A digest from before the snapshot's last entry says nothing about the snapshot.
+    if (origin !== 'log' && index < origin.index) return
+    const known = digests.get(index)
+    if (known === undefined) digests.set(index, { digest, origin })
+    else if (known.digest === digest) unite(known.origin, origin)
+  }
+  /** A server that restarts without the snapshot rebuilds its state machine from other data. */
+  const losesSnapshot = ({ line, nodes }: CheckedLine): boolean => {
+    const origin = originOf(line.server)
+    if (origin === 'log' || !namesOf(line).includes('Restart')) return false
+    return nodes.every(({ view }) => lastIncluded(view) < origin.index)
+  }
+  return {
+    add: (checked) => {
+      const { line, number, snapshots } = checked
+      for (const transfer of snapshots?.madeOnDemand ?? []) onDemand.add(keyOf(transfer))
+      if (snapshots?.installed) install(snapshots.installed, number)
+      else if (losesSnapshot(checked)) origins.delete(line.server)
+      const { digest, earlierDigests = [], state: { lastApplied } = {} } = line
+      if (digest === undefined || lastApplied === undefined) return
+      const first = lastApplied - earlierDigests.length
+      for (const [k, each] of [...earlierDigests, digest].entries())
+        compare(first + k, each, originOf(line.server))
+    },
+    firstUnverified: () => {
+      const first = installations.find((each) => rootOf(each) !== 'log')
+      return first && describeInstallation(first)
+    },
+  }
+}
