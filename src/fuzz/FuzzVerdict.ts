@@ -25,6 +25,17 @@ const findUnfollowed = ({ gaps }: ReplayTally, hasFollowedGenerated = true): str
   return hasFollowedGenerated ? undefined : 'no generated trace was followed to the end'
 }
 
+/**
+ * Returns the reason why snapshots that were made on demand are untested, if they are. Even with every digest,
+ * a few runs leave one unverified, as when a second snapshot replaces it before another server reaches its index.
+ */
+const findUnverified = ({ totals, reported, omitted = [] }: FuzzResults): string | undefined => {
+  const hasDigests = reported.digest === true && !omitted.includes('digest')
+  return totals.unverified > (hasDigests ? MAX_STOPPED_SHARE * totals.runs : 0)
+    ? `no pair of digests verified a snapshot that was made on demand in ${totals.unverified} of ${totals.runs} runs; report "digest" and "state.lastApplied" after every step`
+    : undefined
+}
+
 /** Returns the reason why the phases or the replay could not run their tests, if they could not. */
 const findUntested = (results: FuzzResults): string | undefined => {
   const { totals, gallery = [], crashes, search, replay } = results
@@ -49,6 +60,7 @@ export const findInconclusiveness = (results: FuzzResults): string | undefined =
   const needsRecoveries = search !== undefined || hasFollowedGenerated !== undefined
   return (
     findUntested(results) ??
+    findUnverified(results) ??
     findUnseenServices(evidence, (stage ?? replayStage) !== undefined)[0] ??
     (needsRecoveries && 2 * totals.recovered < totals.runs ? UNSEEN_RECOVERY : undefined)
   )

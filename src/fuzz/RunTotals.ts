@@ -23,6 +23,8 @@ export interface RunTotals {
   /** The number of runs in which the conformance search stopped early, and the first one's reason. */
   stopped: number
   stopReason?: string
+  /** The number of runs in which no digests verified a snapshot that was made on demand. */
+  unverified: number
   /** The number of runs that showed enough for the safety monitor to reach a result. */
   monitored: number
   /** The number of runs in which an incomplete entry kept `executed` from being checked. */
@@ -49,6 +51,7 @@ export const emptyTotals = (): RunTotals => ({
   events: 0,
   recovered: 0,
   stopped: 0,
+  unverified: 0,
   monitored: 0,
   lackingEntries: 0,
   sizes: {},
@@ -114,7 +117,8 @@ export const addRun = (totals: RunTotals, run: RunResult): void => {
   addCoverage(totals, run)
   if (results?.conformance === undefined) return
   if (results.safety.missing === undefined) totals.monitored++
-  const { stop } = results.conformance
+  const { stop, unverified } = results.conformance
+  if (unverified !== undefined) totals.unverified++
   if (stop === undefined) return
   totals.stopped++
   totals.stopReason ??= stop.reason
@@ -153,6 +157,7 @@ export const addTotals = (totals: RunTotals, others: RunTotals): void => {
     'events',
     'recovered',
     'stopped',
+    'unverified',
     'monitored',
     'lackingEntries',
   ] as const)

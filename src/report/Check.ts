@@ -283,6 +283,7 @@ export const checkedRunToJson = (checked: ReportedRun) => {
     seconds,
   } = checked
   const { safety, violations, unlogged: _unlogged, ...monitored } = checked.safety
+  const { unverified, stop = unverified, ...searched } = conformance ?? {}
   return {
     file: run.name,
     verdict,
@@ -301,12 +302,12 @@ export const checkedRunToJson = (checked: ReportedRun) => {
     },
     situations: situationsToJson(monitored.situations),
     warnings: checked.progress.warnings,
-    ...conformance,
+    ...searched,
     deviations: conformance?.deviations.map((each) => ({
       ...each,
       first: { ...each.first, ...locate(run, each.first) },
     })),
-    stop: conformance?.stop && { ...conformance.stop, ...locate(run, conformance.stop) },
+    stop: stop && { ...stop, ...locate(run, stop) },
     ...(checked.skipped.length > 0 && { skipped: checked.skipped }),
     files: run.files.map(({ source }) => source.file),
     options: header.options ?? [],

@@ -45,7 +45,6 @@ for (const [name, deviation] of Object.entries(CORRECT))
 
 /** Each run that must fail, and its deviation. */
 const FAILING = {
-  'snapshots/no-digests': 'snapshot-unverified at 12',
   'snapshots/beyond-applied': 'snapshot-unverified at 7',
   'snapshots/bug-hidden-commit-label': 'snapshot-unverified at 3',
   'snapshots/bug-uncommitted': 'InstallSnapshotRequest.lastIncludedIndex-higher at 10',
@@ -62,10 +61,9 @@ for (const [name, deviation] of Object.entries(FAILING))
   })
 
 test('the digests that the report asks for let a snapshot made on demand pass', async (t) => {
-  t.regex(
-    (await checkText(read('snapshots/no-digests'))).stdout,
-    /must log lastApplied and digests/,
-  )
+  const { code, stdout } = await checkText(read('snapshots/no-digests'))
+  t.is(code, 3)
+  t.regex(stdout, /log "lastApplied" and "digest"/)
   const trace = edited('snapshots/no-digests', (lines) =>
     lines.map((line) => ({ ...line, digest: `after ${line.state?.lastApplied}` })),
   )

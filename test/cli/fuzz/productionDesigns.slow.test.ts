@@ -6,7 +6,7 @@ import { searchPlans } from '../../../src/fuzz/search/Plans.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { runWith, specFor } from '../../fuzz/Runs.ts'
 import { checkFiles } from '../check/RunCheck.ts'
-import { type FuzzOutput, fuzzStaged, savedRun, stagedCommand } from './fuzzOn.ts'
+import { type FuzzOutput, fuzzStaged, savedRun, searchOnly, stagedCommand } from './fuzzOn.ts'
 
 const RUNS = ['--runs', '30']
 
@@ -73,14 +73,15 @@ for (const [design, bug, name] of [
     t.like(await firstFinding(design, bug), { code: 1, name })
   })
 
-test.serial(
-  'SentSnapshotHasOldContents fails, and so does its trace without digests',
-  async (t) => {
-    const found = await firstFinding('SnapshotsOnDemand', 'SentSnapshotHasOldContents')
-    t.like(found, { code: 1, name: 'StateMachineDigest' })
-    const trace = found.trace.replaceAll(/,"digest":"\d+"/g, '')
-    const { code, stdout } = await checkFiles({ 'run.ndjson': trace })
-    t.is(code, 1)
-    t.regex(stdout, /suspicious: snapshot-unverified/)
-  },
-)
+test.serial('SentSnapshotHasOldContents fails, and is inconclusive without digests', async (t) => {
+  const found = await firstFinding('SnapshotsOnDemand', 'SentSnapshotHasOldContents')
+  t.like(found, { code: 1, name: 'StateMachineDigest' })
+  const trace = found.trace.replaceAll(/,"digest":"\d+"/g, '')
+  const checked = await checkFiles({ 'run.ndjson': trace })
+  t.is(checked.code, 3)
+  t.regex(checked.stdout, /no pair of digests verifies its contents/)
+  const settings = 'DESIGN=SnapshotsOnDemand BUG=SentSnapshotHasOldContents DIGEST=none'
+  const fuzzed = await fuzzStaged(settings, searchOnly(10))
+  t.is(fuzzed.code, 3)
+  t.regex(fuzzed.stdout, /no pair of digests verified a snapshot/)
+})

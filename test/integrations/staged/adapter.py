@@ -50,10 +50,10 @@ class Cluster:
         response = dict(
             state=raft.state(),
             sent=self.sent,
-            digest=str(raft.machine[1]),
-            executed=raft.machine[0],
             timers=[timer for timer in running if running[timer]],
         )
+        if os.environ.get("DIGEST") != "none":
+            response.update(digest=str(raft.machine[1]), executed=raft.machine[0])
         if os.environ.get("RESETS") != "none":
             response["electionTimerReset"] = raft.did_reset
         return response
