@@ -31,8 +31,6 @@ export interface LoggingProfile {
   readonly logsChanges: boolean
   /** The servers that have logged lastApplied. */
   readonly logsApplied: ReadonlySet<string>
-  /** True once any line of the run has logged a digest. */
-  readonly logsDigests: boolean
   /** True for a server that has a line with neither an action nor a message, and has never logged a snapshot. */
   readonly mayHideSnapshots: ReadonlyMap<string, boolean>
   /** What some line has shown of read rounds. `echo` is the readRound of a response. */
@@ -53,7 +51,6 @@ export const createLoggingProfile = (header: TraceHeader): LoggingProfile => ({
   loggedCommits: new Map(header.servers.map((id) => [id, header.initial?.[id]?.commitIndex ?? 0])),
   logsChanges: header.complete?.includes('changes') === true,
   logsApplied: new Set(),
-  logsDigests: false,
   mayHideSnapshots: new Map(),
   loggedReadFields: new Set(),
   logsRounds: new Set(),
@@ -126,7 +123,6 @@ export const trackLoggedFields = (profile: TrackedProfile, line: TraceLine): voi
   const { undo, options, logsMessages, logsApplied, logsRounds } = profile
   if (line.message !== undefined) undo.add(logsMessages, line.server)
   if (line.state?.lastApplied !== undefined) undo.add(logsApplied, line.server)
-  if (line.digest !== undefined && !profile.logsDigests) undo.assign(profile, 'logsDigests', true)
   trackLoggedCommit(profile, line)
   if (options.Compaction) trackHiddenSnapshots(profile, line)
   if (options.ReadIndex) trackReadFields(profile, line)
