@@ -32,7 +32,7 @@ const findUnfollowed = ({ gaps }: ReplayTally, hasFollowedGenerated = true): str
 const findUnverified = ({ totals, reported, omitted = [] }: FuzzResults): string | undefined => {
   const hasDigests = reported.digest === true && !omitted.includes('digest')
   return totals.unverified > (hasDigests ? MAX_STOPPED_SHARE * totals.runs : 0)
-    ? `no pair of digests verified a snapshot that was made on demand in ${totals.unverified} of ${totals.runs} runs; report "digest" and "state.lastApplied" after every step`
+    ? `no pair of digests verified a snapshot that was made on demand in ${totals.unverified} of the runs; report "digest" and "state.lastApplied" after every step`
     : undefined
 }
 

@@ -92,7 +92,8 @@ export const addCoverage = (
   }
   if (results?.conformance === undefined) return
   const { safety, conformance } = results
-  const { coverage, deviations } = conformance
+  const { coverage, deviations, unverified } = conformance
+  if (unverified !== undefined) totals.unverified++
   totals.situations = sumSituations([totals.situations, safety.situations])
   for (const name of coverage.actionsNeverTaken) add(totals.actions, name, 0)
   for (const [name, n] of Object.entries(coverage.actions)) add(totals.actions, name, n)
@@ -117,8 +118,7 @@ export const addRun = (totals: RunTotals, run: RunResult): void => {
   addCoverage(totals, run)
   if (results?.conformance === undefined) return
   if (results.safety.missing === undefined) totals.monitored++
-  const { stop, unverified } = results.conformance
-  if (unverified !== undefined) totals.unverified++
+  const { stop } = results.conformance
   if (stop === undefined) return
   totals.stopped++
   totals.stopReason ??= stop.reason

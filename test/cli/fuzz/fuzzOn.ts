@@ -64,16 +64,14 @@ export const stagedCommand = (settings: string): string =>
   `${settings} python3 -B test/integrations/staged/adapter.py`
 
 /** Runs `fuzz` on the Raft that `stagedCommand` starts. */
-export const fuzzStaged = (settings: string, flags: readonly string[]) =>
-  fuzzOn(
-    basic(),
-    ['--init-timeout', '600', '--response-timeout', '600', ...flags],
-    {},
-    {
-      spawnAdapter: (_command, maxLineLength) =>
-        spawnAdapter(stagedCommand(settings), maxLineLength),
-    },
-  )
+export const fuzzStaged = (
+  settings: string,
+  flags: readonly string[],
+  files: Readonly<Record<string, string>> = {},
+) =>
+  fuzzOn(basic(), ['--init-timeout', '600', '--response-timeout', '600', ...flags], files, {
+    spawnAdapter: (_command, maxLineLength) => spawnAdapter(stagedCommand(settings), maxLineLength),
+  })
 
 /** Returns the flags for a search of at most `runs` runs, without the gallery. */
 export const searchOnly = (runs: number): readonly string[] => [

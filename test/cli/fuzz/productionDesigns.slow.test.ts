@@ -6,7 +6,7 @@ import { searchPlans } from '../../../src/fuzz/search/Plans.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { runWith, specFor } from '../../fuzz/Runs.ts'
 import { checkFiles } from '../check/RunCheck.ts'
-import { type FuzzOutput, fuzzStaged, savedRun, searchOnly, stagedCommand } from './fuzzOn.ts'
+import { type FuzzOutput, fuzzStaged, savedRun, stagedCommand } from './fuzzOn.ts'
 
 const RUNS = ['--runs', '30']
 
@@ -81,7 +81,7 @@ test.serial('SentSnapshotHasOldContents fails, and is inconclusive without diges
   t.is(checked.code, 3)
   t.regex(checked.stdout, /no pair of digests verifies its contents/)
   const settings = 'DESIGN=SnapshotsOnDemand BUG=SentSnapshotHasOldContents DIGEST=none'
-  const fuzzed = await fuzzStaged(settings, searchOnly(10))
+  const fuzzed = await fuzzStaged(settings, ['run.ndjson'], { 'run.ndjson': trace })
   t.is(fuzzed.code, 3)
   t.regex(fuzzed.stdout, /no pair of digests verified a snapshot/)
 })
