@@ -17,6 +17,16 @@ import {
   repeated,
   type TrackedFollower,
 } from './Exchanges.ts'
+import type { Handover } from './Handover.ts'
+import { allVoters, votersOf } from './Members.ts'
+import {
+  CHANGE_ACTIONS,
+  COMMAND_ACTIONS,
+  newReconfiguration,
+  type Reconfiguration,
+  recordChangeRequest,
+  recordMembership,
+} from './Reconfiguration.ts'
 import { addTo, type QuorumTest, type UnservedRead, readAfter } from './UnservedRead.ts'
 import type { ResponseOutline } from './ProgressResult.ts'
 import { receivedType } from './Received.ts'
@@ -77,6 +87,8 @@ export interface LeaderTerm {
    */
   writesSinceCommit: number
   read: UnservedRead | undefined
+  readonly reconfiguration: Reconfiguration
+  handover: Handover | undefined
   /** The variables that keep their values until they are logged again. */
   readonly carried: { commitIndex: boolean; matchIndex: boolean; nextIndex: boolean }
   /** True if the leader has logged a request. */
@@ -106,6 +118,8 @@ export const newLeaderTerm = (run: RunTraits, id: ServerId, term: Term): LeaderT
   linesSinceCommit: Infinity,
   writesSinceCommit: 0,
   read: undefined,
+  reconfiguration: newReconfiguration(),
+  handover: undefined,
   carried: { commitIndex: false, matchIndex: false, nextIndex: false },
   logsSends: false,
   hidesRecipients: false,
@@ -133,14 +147,7 @@ const recordEntry = (leader: LeaderTerm, index: Index, term: Term | undefined): 
   if (term === leader.term && index > 0) leader.ownFrom = Math.min(leader.ownFrom, index)
 }
 
-const APPENDING: ReadonlySet<string> = new Set([
-  'ClientRequest',
-  'SessionRequest',
-  'RegisterClient',
-  'AddServer',
-  'RemoveServer',
-  'ChangeConfiguration',
-])
+const APPENDING: ReadonlySet<string> = new Set([...COMMAND_ACTIONS, ...CHANGE_ACTIONS])
 
 const recordLog = (run: RunTraits, leader: LeaderTerm, line: TraceLine, state: ObservedState) => {
   leader.durableIndex = state.durableIndex ?? leader.durableIndex
@@ -283,7 +290,10 @@ const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceL
   const matchIndex =
     ofPeer(line.state?.matchIndex, source) ?? (carried.matchIndex ? follower.match : undefined)
   leader.hasResponse = true
-  const endsExchange = follower.unanswered > 0 || !leader.logsSends
+  // A leader may log its requests to members, but not those that catch up a new server. The late
+  // responses of a removed server are no exchanges.
+  const isJoining = follower.request === undefined && !leader.reconfiguration.members.has(source)
+  const endsExchange = follower.unanswered > 0 || !leader.logsSends || isJoining
   follower.showsProbe ||= carried.nextIndex
   // A response without a term may be from an earlier one, so its index proves nothing.
   const trusted =
@@ -291,17 +301,6 @@ const receive = (run: RunTraits, leader: LeaderTerm, line: TraceLine, at: TraceL
   recordResponse(follower, trusted, { at, lastLogIndex, matchIndex, endsExchange })
   return endsExchange ? follower : undefined
 }
-
-/** Returns the voters of a logged configuration, if it shows them. */
-export const votersOf = (configuration: ObservedState['configuration']): VoterSets | undefined =>
-  configuration?.voters && {
-    voters: configuration.voters,
-    newVoters: configuration.newVoters ?? [],
-  }
-
-/** Returns the voters, including both sets of a joint configuration. */
-export const allVoters = (sets: VoterSets | undefined): readonly ServerId[] =>
-  sets === undefined ? [] : [...sets.voters, ...sets.newVoters]
 
 /** Returns the configuration that a state shows, directly or as the latest one in its log. */
 export const configurationIn = (run: RunTraits, { configuration, logTail, log }: ObservedState) =>
@@ -331,7 +330,10 @@ const removedOn = (
 /** Forgets the followers that a line removes, because removing a stuck follower ends its stall. */
 const recordMembers = (run: RunTraits, leader: LeaderTerm, line: TraceLine): void => {
   const configuration = configurationIn(run, line.state ?? {})
-  for (const id of removedOn(leader, line, configuration)) leader.followers.delete(id)
+  const removed = removedOn(leader, line, configuration)
+  for (const id of removed) leader.followers.delete(id)
+  const members = [...allVoters(votersOf(configuration)), ...(configuration?.learners ?? [])]
+  recordMembership(leader.reconfiguration, [...members, ...removed])
   if (configuration?.voters !== undefined) {
     // A server that campaigned while it was removed starts with a new count when it is added again.
     for (const id of run.servers)
@@ -367,15 +369,21 @@ const recordRead = (
   if (responder !== undefined && source !== undefined) addTo(read.answered, source, isIdle ? 1 : 0)
 }
 
+export interface LineSummary {
+  readonly hasAppended: boolean
+  readonly endsExchange: boolean
+}
+
 /** Records a line that the leader logged during its term. */
 export const recordLeaderLine = (
   run: RunTraits,
   leader: LeaderTerm,
   line: TraceLine,
   at: TraceLocation,
-): void => {
+): LineSummary => {
   const { state = {}, sent } = line
   const previousLogEnd = leader.lastLogIndex
+  recordChangeRequest(leader.reconfiguration, line, leader.followers, at)
   const responder = receive(run, leader, line, at)
   recordLog(run, leader, line, state)
   if (state.commitIndex !== undefined) recordCommitIndex(leader, state.commitIndex, true)
@@ -389,7 +397,8 @@ export const recordLeaderLine = (
   const appended = leader.lastLogIndex - previousLogEnd
   if (appended > 0) leader.writesSinceCommit += leader.writesSinceCommit === 0 ? 1 : appended
   recordRead(leader, line, responder, at)
-  if (responder === undefined) return
+  const summary = { hasAppended: appended > 0, endsExchange: responder !== undefined }
+  if (responder === undefined) return summary
   if (findCommittable(run, leader) === undefined) responder.uncommitted = undefined
   else if (leader.showsCommitIndex || leader.carried.commitIndex) {
     // A trace may end between the response that completes a quorum and the commit.
@@ -397,4 +406,5 @@ export const recordLeaderLine = (
     responder.uncommitted = repeated(responder.uncommitted, at)
   }
   leader.showsCommitIndex = false
+  return summary
 }

@@ -99,6 +99,12 @@ export interface ReadStall extends Stall {
   readonly unasked: readonly ServerId[]
 }
 
+/** The leader does not add the voters of a requested change, although they have caught up. */
+export interface ChangeStall extends Stall {
+  readonly kind: 'change-stalled'
+  readonly joining: readonly ServerId[]
+}
+
 /** The elections in which a server received votes or pre-votes from a quorum, and did not act on them. */
 export interface UnusedQuorum extends Repetition {
   readonly server: ServerId
@@ -118,7 +124,13 @@ export interface ElectionStall extends Repetition {
 }
 
 export type ProgressWarning =
-  FollowerStall | CommitStall | IgnoredLeader | AbandonedFollower | ReadStall | ElectionStall
+  | FollowerStall
+  | CommitStall
+  | IgnoredLeader
+  | AbandonedFollower
+  | ReadStall
+  | ChangeStall
+  | ElectionStall
 
 export interface FollowerProgress {
   readonly server: ServerId
@@ -134,6 +146,14 @@ export interface LaggingServer {
   readonly gap: 'silence' | 'requests' | 'transfer' | 'lag'
 }
 
+/** A membership change or leadership transfer that has taken as long as a stall, which may be intended. */
+export interface UnfinishedWork {
+  readonly gap: 'joint' | 'change' | 'nonMember' | 'leadershipTransfer'
+  /** The new voters of a joint change, or else the server that the work concerns, if it is logged. */
+  readonly servers: readonly ServerId[]
+  readonly since: TraceLocation
+}
+
 /** The state of replication, as the leader of the highest term sees it. */
 export interface ReplicationStatus {
   readonly leader: ServerId
@@ -144,6 +164,8 @@ export interface ReplicationStatus {
   readonly commitIndex: Index | undefined
   readonly followers: readonly FollowerProgress[]
   readonly lagging: readonly LaggingServer[]
+  /** Absent if there is none. */
+  readonly unfinished?: readonly UnfinishedWork[]
 }
 
 /** The evidence that a trace lacks for a result other than `inconclusive`. */
@@ -157,11 +179,12 @@ export type ProgressGap =
   | 'commitIndex'
   | 'commit'
   | 'read'
+  | UnfinishedWork['gap']
 
 export interface ProgressResult {
   /**
    * `stuck` if there is a warning. `no stall found` requires that a stall would have been visible,
-   * that no server is lagging, and that the leader has committed its whole log or has committed recently.
+   * that no server is lagging, that no work is unfinished, and that the leader has committed its whole log or has committed recently.
    */
   readonly progress: 'stuck' | 'no stall found' | 'inconclusive'
   readonly warnings: readonly ProgressWarning[]

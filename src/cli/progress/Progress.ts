@@ -111,8 +111,8 @@ is no leader, the report lists each server's role and term, when it last heard f
 and whether it could win an election, including the reason for each vote it would be denied.
 
 If there is a leader, the report shows how far each follower is. It warns of a follower that is
-not catching up or ignores the leader, an exchange that repeats without effect, and a commit or
-read that stalls. A trace has no clock, so a warning requires ${STALL_EXCHANGES} exchanges of a request and a response without effect.
+not catching up or ignores the leader, an exchange that repeats without effect, and a commit,
+read or membership change that stalls. A trace has no clock, so a warning requires ${STALL_EXCHANGES} exchanges of a request and a response without effect.
 
 With several runs, the report shows only those that do not pass, followed by a count.
 
