@@ -1,5 +1,6 @@
 /** Translates the entries that an etcd leader appends, and the membership changes that servers apply. */
-import type { EtcdEvent } from './Event.ts'
+import type { EtcdEvent, NumberedEvent } from './Event.ts'
+import { abandonChanges, noteAppliedChange, rejectChanges, sameServers } from './Rejections.ts'
 import { add, endStep, type EtcdCluster, type EventHandler } from './Steps.ts'
 import type { TraceLine } from '../RaftTrace.ts'
 
@@ -8,9 +9,6 @@ const changesIn = ({ prop }: EtcdEvent) => prop?.cc?.changes ?? []
 /** Returns true if an event proves that the cluster uses joint consensus. */
 export const showsJointConsensus = (event: EtcdEvent): boolean =>
   event.conf[1].length > 0 || changesIn(event).length > 1
-
-const sameServers = (a: readonly string[], b: readonly string[]): boolean =>
-  a.toSorted().join() === b.toSorted().join()
 
 /** Returns the voters after the changes that an event proposes. */
 const proposedVoters = (event: EtcdEvent): readonly string[] =>
@@ -41,12 +39,22 @@ const actionOf = (
 
 /** Handles Replicate and ChangeConf, which etcd logs for each entry before it appends any of them. */
 export const propose: EventHandler = (cluster, server, now) => {
+  if (!['Replicate', 'ChangeConf'].includes(server.previous.name)) server.proposals = []
   // A new leader's first entry is its no-op, which is part of BecomeLeader.
   if (server.previous.name === 'BecomeLeader') return
   endStep(cluster, server, now)
-  if (!['Replicate', 'ChangeConf'].includes(server.previous.name)) server.proposals = []
   server.proposals.push(now)
 }
+
+/**
+ * Returns the proposals that fit in a log that ends at `lastLogIndex`. etcd logs ChangeConf before it decides
+ * to drop a proposal, and a retry may follow at once.
+ */
+const withoutDropped = (proposals: readonly NumberedEvent[], lastLogIndex: number) =>
+  proposals.filter(
+    ({ event }, k) =>
+      event.name !== 'ChangeConf' || proposals.length - k <= Math.max(lastLogIndex - event.log, 1),
+  )
 
 /** Handles the response that a leader addresses to itself whenever it has appended entries. */
 export const appendProposals: EventHandler = (cluster, server, now) => {
@@ -61,17 +69,27 @@ export const appendProposals: EventHandler = (cluster, server, now) => {
     return
   }
   const isKindUnknown = cluster.isPartial && !cluster.isJoint && !cluster.hasAppliedChange
-  for (const { event, number } of proposals) {
+  for (const { event, number } of withoutDropped(proposals, now.event.log)) {
+    const voters = proposedVoters(event)
+    const changesVoters = !sameServers(voters, event.conf[0])
+    // A leader appends a change only after it has applied the previous one.
+    if (event.name === 'ChangeConf') rejectChanges(cluster, event)
     const action = actionOf(cluster, event)
     // ChangeConf does not show whether one change goes through a joint configuration. If only another
     // server's file may show that, the line leaves the action open.
-    const isOpen = isKindUnknown && !sameServers(proposedVoters(event), event.conf[0])
+    const isOpen = isKindUnknown && changesVoters
     const logTail = {
       from: event.log + 1,
       entries: [{ term: event.state.term, configuration: {} }],
     }
     const draft = add(cluster, server, number, isOpen ? { state: { logTail } } : action)
     if (isOpen) cluster.openChanges.push({ draft, action })
+    // A change that comes too early must stay a change, even if it is overwritten and so has no effect.
+    const isEarly = cluster.unapplied.some(
+      ({ proposal }) => proposal.state.term === event.state.term,
+    )
+    const change = { draft, proposal: event, index: event.log + 1, voters }
+    if (changesVoters && !isEarly) cluster.unapplied = [...cluster.unapplied, change]
   }
 }
 
@@ -82,10 +100,13 @@ export const applyConfiguration: EventHandler = (cluster, server, now) => {
   // restore() clears the configuration and logs this event before it responds to the snapshot.
   if (server.request?.message.type === 'MsgSnap' && before.length === 0) {
     server.isCatchingUp = false
+    // The snapshot may cover a change, and a later one that undoes it.
+    abandonChanges(cluster, event)
     return
   }
   endStep(cluster, server, now)
   const voters = event.prop?.cc?.newconf ?? []
+  noteAppliedChange(cluster, event, voters, server.isCatchingUp)
   if (server.isCatchingUp || (outgoing.length === 0 && sameServers(before, voters))) return
   add(cluster, server, number, { actions: ['ApplyEntry'] })
   cluster.hasAppliedChange = true

@@ -10,6 +10,17 @@ interface Draft {
   state?: ObservedState
 }
 
+/** A change of the voters that a leader has appended. */
+export interface AppendedChange {
+  readonly draft: Draft
+  readonly proposal: EtcdEvent
+  readonly index: number
+  /** The voters that it results in. */
+  readonly voters: readonly string[]
+  /** True if its leader has passed it without effect, unless that leader was replaying earlier changes. */
+  seemsRejected?: boolean
+}
+
 export interface EtcdServer {
   readonly id: string
   previous: EtcdEvent
@@ -50,7 +61,9 @@ export interface EtcdCluster {
   /** True once a server has applied a membership change, which shows whether changes are joint. */
   hasAppliedChange: boolean
   /** Membership changes whose lines get their action once `hasAppliedChange` is true. */
-  readonly openChanges: { readonly draft: Draft; readonly action: Partial<TraceLine> }[]
+  openChanges: { readonly draft: Draft; readonly action: Partial<TraceLine> }[]
+  /** The changes that no event has shown to be applied or rejected. */
+  unapplied: readonly AppendedChange[]
 }
 
 const ROLES = new Map([
