@@ -57,6 +57,14 @@ export interface ReadMarks {
   readonly served?: readonly string[]
 }
 
+/** The entry of a committed membership change that the application has rejected. */
+export interface RejectedChange {
+  readonly index: number
+  readonly term: number
+  /** True if the rest of the change took effect. */
+  readonly partly?: boolean
+}
+
 export interface TraceLine {
   readonly server: Id
   /** The Raft group that the line belongs to, if one file has the lines of several groups. */
@@ -78,6 +86,8 @@ export interface TraceLine {
   readonly earlierDigests?: readonly string[]
   /** The reads that begin and are served in this step. */
   readonly reads?: ReadMarks
+  /** The membership changes that the server applied in this step, but that the application rejected. */
+  readonly rejectedChanges?: readonly RejectedChange[]
   /** True on a Restart after which the server has lost its persistent state. */
   readonly diskLost?: boolean
   /** True if a crash interrupted the step, so that only some of its writes and sends took place. */
@@ -196,6 +206,12 @@ export const ReadMarks = closed<ReadMarks>('read marks', {
   served: optional(ReadIds),
 })
 
+const RejectedChange = closed<RejectedChange>('a rejected change', {
+  index: required(Positive),
+  term: required(Natural),
+  partly: optional(flag),
+})
+
 /**
  * Limits the cluster size, because per-peer state grows quadratically with the number of servers.
  */
@@ -236,6 +252,7 @@ export const TraceLine = closed<TraceLine>(
     digest: optional(text('a digest (a string)')),
     earlierDigests: optional(list(text('a digest (a string)'))),
     reads: optional(ReadMarks),
+    rejectedChanges: optional(list(RejectedChange)),
     diskLost: optional(flag),
     interrupted: optional(flag),
     note: optional(anything),

@@ -42,6 +42,7 @@ const UNSUPPORTED_KEYS = [
   'interrupted',
   'diskLost',
   'earlierDigests',
+  'rejectedChanges',
 ] as const
 
 const isComplete = (message: ObservedMessage): boolean =>
