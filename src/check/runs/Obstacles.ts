@@ -38,6 +38,15 @@ export const obstacleIn = (
     remedy: SAFETY_ONLY,
   })
   if (fetches(line)) return unsupported('followers that fetch entries')
+  const { rejectedChanges = [] } = line
+  if (rejectedChanges.some(({ partly }) => partly))
+    return unsupported('a membership change that the application rejects in part')
+  if (rejectedChanges.length > 0)
+    return {
+      line: number,
+      reason: 'the application rejects a membership change that earlier lines have shown',
+      remedy: 'declare "membership":"on-apply", and check complete files instead of a stream',
+    }
   const isExcluded = membership === 'on-apply' && options.includes('AsynchronousStorage')
   return isExcluded && showsMembershipChange(line)
     ? unsupported('"on-apply" membership changes together with asynchronous storage')

@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { type Lines, linesOf, type NumberedText, type TraceProblem } from '../../trace/Lines.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { MAX_LINE_LENGTH, openLines, openTrace } from '../../trace/Read.ts'
 
 /** An error in the input. */
@@ -31,6 +32,8 @@ export interface TraceSource {
   readonly server?: string
   /** Returns true if the text of a line shows that it is not one of those. Such a line is not decoded. */
   readonly skips?: (text: string) => boolean
+  /** Is applied to each line after it has been decoded. */
+  readonly correct?: (line: TraceLine) => TraceLine
   /** The whole trace, if it is kept in memory. Its batches can be iterated more than once. */
   readonly decoded?: OpenTrace | undefined
 }
@@ -80,16 +83,21 @@ export const pipeSource = async (
   return { file, peek: buffered, open: () => Promise.resolve(E.right(replay(chunks, rest))) }
 }
 
-/** Yields the batches with only the lines that satisfy `keeps`. */
-export async function* filterLines<Line>(
-  batches: AsyncIterable<Lines<Line>> | readonly Lines<Line>[],
-  keeps: (line: Line) => boolean,
+type Batches<Line> = AsyncIterable<Lines<Line>> | readonly Lines<Line>[]
+
+async function* mapBatches<Line>(
+  batches: Batches<Line>,
+  replace: (lines: readonly Line[]) => readonly Line[],
 ): AsyncGenerator<Lines<Line>, void> {
   for await (const batch of batches)
-    yield E.isLeft(batch)
-      ? batch
-      : E.right({ ...batch.right, lines: batch.right.lines.filter(keeps) })
+    yield E.isLeft(batch) ? batch : E.right({ ...batch.right, lines: replace(batch.right.lines) })
 }
+
+/** Yields the batches with only the lines that satisfy `keeps`. */
+export const filterLines = <Line>(
+  batches: Batches<Line>,
+  keeps: (line: Line) => boolean,
+): AsyncGenerator<Lines<Line>, void> => mapBatches(batches, (lines) => lines.filter(keeps))
 
 const openFile = async (source: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
   const { file, open, readLines, skips } = source
@@ -107,10 +115,13 @@ const openFile = async (source: TraceSource): Promise<E.Either<InputProblem, Ope
 export const openSource = async (
   source: TraceSource,
 ): Promise<E.Either<InputProblem, OpenTrace>> => {
-  const { decoded, server } = source
+  const { decoded, server, correct } = source
   const opened = decoded === undefined ? await openFile(source) : E.right(decoded)
-  if (server === undefined || E.isLeft(opened)) return opened
-  const batches = filterLines(opened.right.batches, ({ line }) => line.server === server)
+  if (E.isLeft(opened)) return opened
+  let { batches } = opened.right
+  if (server !== undefined) batches = filterLines(batches, ({ line }) => line.server === server)
+  if (correct !== undefined)
+    batches = mapBatches(batches, (all) => all.map((it) => ({ ...it, line: correct(it.line) })))
   return E.right({ ...opened.right, batches })
 }
 

@@ -33,6 +33,7 @@ import {
   withUnsettledReads,
 } from './OutOfOrder.ts'
 import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
+import { withRejectedChanges } from './RejectedChanges.ts'
 import { failingLinesOf } from './RepeatedHeaders.ts'
 import { type FeedOptions, runCheckers } from './runCheckers.ts'
 import { createRunSearch, type RunSearch, type SearchDetails } from './SearchRun.ts'
@@ -333,7 +334,9 @@ export const checkRun = async (
   given: RunFiles,
   options: RunOptions,
 ): Promise<E.Either<InputProblem, CheckedRun>> => {
-  const decoded = options.waitForMore ? given : await withShortFilesDecoded(given)
+  const decoded = await withRejectedChanges(
+    options.waitForMore ? given : await withShortFilesDecoded(given),
+  )
   const header = await resolveHeader(decoded, options)
   const run = { ...decoded, header }
   const problem = findSetupProblem(run, options)
