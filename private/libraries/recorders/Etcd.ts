@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import {
   endings,
   type RecorderSuite,
+  runRecorded,
 } from '../../../test/integrations/recorders/suites/RecorderSuite.ts'
 import { compileGo, withRecorder } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { SOURCES } from '../runner/Tools.ts'
@@ -13,6 +14,8 @@ const OPTIONS = [
   'Bootstrap,SingleServerChanges,Learners,Reapply',
   'StartFromSnapshot,PreVote,CheckQuorum,Compaction',
   'JointConsensus,Compaction,LeadershipTransfer',
+  'Rejects,Drops,Bootstrap,SingleServerChanges,Learners,Reapply',
+  'Rejects,Bootstrap,JointConsensus,Compaction',
 ] as const
 
 export const etcdRecorder: RecorderSuite = {
@@ -40,8 +43,25 @@ export const etcdRecorder: RecorderSuite = {
           'replayed-change': {
             args: scenario('replayed-change', 'Bootstrap,SingleServerChanges,Reapply'),
           },
+          'retried-change': {
+            args: scenario('retried-change', 'Bootstrap,SingleServerChanges,Rejects'),
+          },
           ...endings((ending) => [program, `-scenario=${ending}`]),
           ...forgetting((what) => scenario(`forgotten-${what}`)),
+        },
+        features: { 'a rejected change': /"rejectedChanges"/ },
+      },
+      {
+        name: 'etcd-recorder-lone-rejection',
+        log: (directory) =>
+          runRecorded(
+            directory,
+            scenario('retried-change', 'Bootstrap,SingleServerChanges,RejectsAlone'),
+          ),
+        bug: {
+          what: 'only one server rejects a change',
+          pattern: /configuration-different/,
+          seed: 1,
         },
       },
     ]

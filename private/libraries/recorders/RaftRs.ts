@@ -11,6 +11,8 @@ import { forgetting } from './forgetting.ts'
  * the line on which the leader appends a membership change.
  */
 const SEEDS = [2, 5, 20]
+/** With this seed, a membership change is committed at an index at which the servers reject it. */
+const REJECTING_SEED = 6
 
 export const raftRsRecorder: RecorderSuite = {
   name: 'raft-rs',
@@ -19,9 +21,19 @@ export const raftRsRecorder: RecorderSuite = {
     const args = (seed: number) => [program, String(seed), '400']
     const scenarios = {
       ...Object.fromEntries(SEEDS.map((seed) => [`kills-${seed}`, { args: args(seed) }])),
+      rejection: { args: ['USES=rejection', ...args(REJECTING_SEED)] },
+      batching: { args: ['USES=batch_append', ...args(2)] },
+      // `try_batching` adds entries to an empty request whose prevLogIndex does not precede them.
+      'misplaced-batch': { args: ['USES=batch_append', ...args(4)], violates: 'LogMatching' },
       ...endings((ending) => [program, ending]),
       ...forgetting((what) => [...args(1), what]),
     }
-    return [{ name: 'raft-rs-recorder', scenarios }]
+    return [
+      {
+        name: 'raft-rs-recorder',
+        scenarios,
+        features: { 'a rejected change': /"rejectedChanges"/ },
+      },
+    ]
   },
 }

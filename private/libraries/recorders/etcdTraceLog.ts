@@ -22,6 +22,13 @@ const OPTIONS = [
   'FilePerServer,StartFromSnapshot,SingleServerChanges,Learners,Compaction,PreVote,CheckQuorum',
 ] as const
 
+/** The driver's options for applications that reject membership changes or have proposals dropped. */
+const APPLICATIONS = {
+  rejections: 'Rejects,Drops,Bootstrap,SingleServerChanges,Compaction',
+  'rejections-per-server': 'Rejects,FilePerServer,Bootstrap,SingleServerChanges',
+  'joint-rejections': 'Rejects,Drops,Bootstrap,JointConsensus',
+}
+
 const injected = (fault: string): RegExp => new RegExp(`"fault":"${fault}"`)
 
 const FEATURES = {
@@ -62,12 +69,29 @@ export const etcdTraceLog: RecorderSuite = {
           `-seed=${seed}`,
           `-steps=${steps}`,
         ]),
-        scenarios: endings((ending) => [
-          program,
-          '-trace-log',
-          '-options=FilePerServer,Bootstrap',
-          `-scenario=${ending}`,
-        ]),
+        scenarios: {
+          ...endings((ending) => [
+            program,
+            '-trace-log',
+            '-options=FilePerServer,Bootstrap',
+            `-scenario=${ending}`,
+          ]),
+          ...Object.fromEntries(
+            Object.entries(APPLICATIONS).map(([name, options]) => [
+              name,
+              {
+                args: [
+                  program,
+                  '-trace-log',
+                  '-servers=5',
+                  '-seed=2',
+                  '-steps=700',
+                  `-options=${options}`,
+                ],
+              },
+            ]),
+          ),
+        },
         features: FEATURES,
         minSeeds: 2 * OPTIONS.length,
       },

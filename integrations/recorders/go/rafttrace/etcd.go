@@ -273,6 +273,9 @@ func (s *etcdServer) recordStep(received Object, messages []view) {
 	s.recorded = now
 	state := s.state(now)
 	line := Object{"state": state, "sent": sent}
+	if rejected := s.rejectedChanges(prev, now); len(rejected) > 0 {
+		line["rejectedChanges"] = rejected
+	}
 	from, appended := s.newEntries(prev)
 	s.rememberTerms(from)
 	entries := etcdEntries(appended)
@@ -337,7 +340,7 @@ func (s *etcdServer) observe() etcdState {
 	// ApplyConfChange changes the configuration immediately, but the library does not update its
 	// applied index until Advance.
 	if now.snapshotIndex == prev.snapshotIndex && !reflect.DeepEqual(prev.members, now.members) {
-		now.applied = s.nextConfChange(now.applied, prev.members)
+		now.applied = s.appliedConfChange(now, prev.members)
 	}
 	now.replaying = now.applied < s.restartCommit
 	now.joining = prev.joining && !slices.Contains(now.members.all(), raft.at("id").number())
@@ -458,18 +461,63 @@ func (s *etcdServer) newEntries(prev etcdState) (uint64, []view) {
 	return from, entries.from(int(from - first))
 }
 
-// nextConfChange returns the index of the first entry in Storage after index that changes current,
-// which adding a voter again does not. If there is none, it returns index.
-func (s *etcdServer) nextConfChange(index uint64, current members) uint64 {
+// confChanges returns the entries in Storage, after one index and up to another, that would change
+// current. Adding a voter again does not.
+func (s *etcdServer) confChanges(after, upTo uint64, current members) (entries []view) {
 	last, err := s.storage.LastIndex()
 	must(err)
-	for next := max(index+1, s.firstIndex()); next <= last; next++ {
-		entry := s.entryAt(next)
-		if isConfChange(entry) && !reflect.DeepEqual(current.apply(entry).encode(), current.encode()) {
-			return next
+	for index := max(after+1, s.firstIndex()); index <= min(upTo, last); index++ {
+		if entry := s.entryAt(index); isConfChange(entry) && !current.apply(entry).equals(current) {
+			entries = append(entries, entry)
 		}
 	}
-	return index
+	return entries
+}
+
+// appliedConfChange returns the index of the entry that has changed the configuration from before to
+// now.members, or now.applied if no entry can have. The application may have rejected earlier entries.
+func (s *etcdServer) appliedConfChange(now etcdState, before members) uint64 {
+	entries := s.confChanges(now.applied, now.commit, before)
+	if len(entries) == 0 {
+		return now.applied
+	}
+	fits := func(entry view) bool { return before.apply(entry).equals(now.members) }
+	k := slices.IndexFunc(entries, fits)
+	if k < 0 {
+		k = max(0, slices.IndexFunc(entries, func(entry view) bool { return before.appliesPartly(entry, now.members) }))
+	}
+	// If the same change follows, the application may have rejected the first one and accepted its
+	// retry. The configuration after the retry is the same either way.
+	for k+1 < len(entries) && fits(entries[k]) && fits(entries[k+1]) && !s.changesBetween(entries[k], entries[k+1], now.members) {
+		k++
+	}
+	return entries[k].at("Index").number()
+}
+
+func (s *etcdServer) changesBetween(first, second view, current members) bool {
+	return len(s.confChanges(first.at("Index").number(), second.at("Index").number()-1, current)) > 0
+}
+
+// rejectedChanges returns the membership changes that a step has applied without their full effect. An
+// application rejects a change by not calling ApplyConfChange, or by setting NodeId to zero.
+func (s *etcdServer) rejectedChanges(prev, now etcdState) (rejected []Object) {
+	if now.snapshotIndex > prev.snapshotIndex {
+		return nil
+	}
+	// After a restart, an application may skip the entries that it has already applied.
+	for _, entry := range s.confChanges(prev.lastApplied(), now.applied, prev.members) {
+		index := entry.at("Index").number()
+		change := Object{"index": index, "term": entry.at("Term").number()}
+		switch {
+		case prev.members.apply(entry).equals(now.members):
+			return rejected
+		case index < now.applied || prev.members.equals(now.members):
+			rejected = append(rejected, change)
+		case prev.members.appliesPartly(entry, now.members):
+			rejected = append(rejected, with(change, Object{"partly": true}))
+		}
+	}
+	return rejected
 }
 
 // entryAt returns the entry at index, which must be in the log.
@@ -641,20 +689,43 @@ func (c members) encode() Object {
 	return Object{"voters": etcdNames(c.voters), "newVoters": etcdNames(c.newVoters), "learners": etcdNames(c.learners)}
 }
 
+func (c members) equals(other members) bool { return reflect.DeepEqual(c.encode(), other.encode()) }
+
+// roleOf reports whether a server is a voter, once any joint configuration has ended, or a learner.
+func (c members) roleOf(id uint64) [2]bool {
+	voters := c.voters
+	if len(c.newVoters) > 0 {
+		voters = c.newVoters
+	}
+	return [2]bool{slices.Contains(voters, id), slices.Contains(c.learners, id)}
+}
+
+// appliesPartly reports whether result differs from the result of applying entry to c only in that
+// some servers have kept their roles.
+func (c members) appliesPartly(entry view, result members) bool {
+	full := c.apply(entry)
+	hasOtherRole := func(id uint64) bool { return result.roleOf(id) != c.roleOf(id) && result.roleOf(id) != full.roleOf(id) }
+	return len(full.newVoters) > 0 && len(result.newVoters) > 0 && !slices.ContainsFunc(slices.Concat(full.all(), result.all()), hasOtherRole)
+}
+
 // apply returns the configuration that results from applying a ConfChange or ConfChangeV2 entry to
 // c. The enum values and field numbers come from raft.proto.
 func (c members) apply(entry view) members {
 	const addVoter, update, addLearner = 0, 2, 3
+	numbers, parts := decode(entry.at("Data").Bytes())
 	if len(c.newVoters) > 0 {
+		// Only an empty change leaves a joint configuration.
+		if entry.at("Type").name() == "EntryConfChange" || len(parts[2]) > 0 {
+			return c
+		}
 		return members{c.newVoters, nil, c.learners}
 	}
 	next := c
 	change := func(kind, id uint64) {
-		if kind != update {
+		if kind != update && id != 0 {
 			next.voters, next.learners = withMember(next.voters, id, kind == addVoter), withMember(next.learners, id, kind == addLearner)
 		}
 	}
-	numbers, parts := decode(entry.at("Data").Bytes())
 	if entry.at("Type").name() == "EntryConfChange" {
 		change(numbers[2], numbers[3])
 		return next

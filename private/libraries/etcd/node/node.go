@@ -38,6 +38,11 @@ type Settings struct {
 	Bootstrap, StartFromSnapshot bool
 	// Reapply makes a restarted server apply all entries after its snapshot again.
 	Reapply bool
+	// Rejects makes a server reject the membership changes at indexes that are not multiples of 3, in
+	// both documented ways. It does not reject Bootstrap's entries or the end of a joint configuration.
+	Rejects bool
+	// MaxUncommittedSize makes a leader drop proposals, unless it is 0.
+	MaxUncommittedSize uint64
 }
 
 // Node is one server. Calls that change its RawNode must go through Trace.
@@ -110,6 +115,7 @@ func (n *Node) open() {
 		TraceLogger:        n.logger,
 		Logger:             &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
+	config.MaxUncommittedEntriesSize = n.settings.MaxUncommittedSize
 	if config.AsyncStorageWrites {
 		config.MaxCommittedSizePerReady = 1 // one entry per MsgStorageApply
 	}
@@ -272,12 +278,24 @@ func (n *Node) apply(entries []*pb.Entry) {
 		case entry.GetIndex() <= n.Disk.Applied:
 			continue
 		case entry.GetType() != pb.EntryNormal:
-			n.Trace.Act(func() { n.Disk.Configuration = n.ApplyConfChange(changeIn(entry)) })
+			n.applyChange(entry)
 		case len(entry.GetData()) > 0:
 			n.Disk.Machine.Execute(entry.GetData())
 		}
 		n.Disk.Applied = entry.GetIndex()
 	}
+}
+
+func (n *Node) applyChange(entry *pb.Entry) {
+	change := changeIn(entry).AsV2()
+	mayReject := n.settings.Rejects && entry.GetType() == pb.EntryConfChangeV2 && !change.LeaveJoint()
+	if mayReject && entry.GetIndex()%3 != 0 {
+		if _, isJoint := change.EnterJoint(); isJoint || entry.GetIndex()%3 == 1 {
+			return
+		}
+		change.Changes[0].NodeId = new(uint64(0))
+	}
+	n.Trace.Act(func() { n.Disk.Configuration = n.ApplyConfChange(change) })
 }
 
 // changeIn decodes a configuration entry. Only Bootstrap writes the older ConfChange type.

@@ -18,7 +18,7 @@ func main() {
 	size := flag.Uint64("servers", 3, "number of servers")
 	steps := flag.Int("steps", 2000, "number of steps")
 	seed := flag.Uint64("seed", 1, "random seed, which determines the entire run")
-	options := flag.String("options", "", "comma-separated Raft options, Bootstrap, StartFromSnapshot, Reapply, Learners, Kills or FilePerServer")
+	options := flag.String("options", "", "comma-separated Raft options, Bootstrap, StartFromSnapshot, Reapply, Learners, Kills, Rejects, RejectsAlone, Drops or FilePerServer")
 	scenario := flag.String("scenario", "", "name of a fixed scenario to run instead of a random schedule")
 	heartbeats := flag.Int("heartbeats", 0, "number of heartbeats in a run without faults, instead of a random schedule")
 	writes := flag.Int("writes", 0, "with -heartbeats, the number of writes, one before every second heartbeat")
@@ -34,6 +34,9 @@ func main() {
 		PreVote: c.has("PreVote"), CheckQuorum: c.has("CheckQuorum"), ElectionTicks: 10,
 		Bootstrap: c.has("Bootstrap"), StartFromSnapshot: c.has("StartFromSnapshot"), Reapply: c.has("Reapply"),
 	}
+	if c.has("Drops") {
+		settings.MaxUncommittedSize = 8
+	}
 	voters := *size
 	if c.has("JointConsensus") || c.has("SingleServerChanges") {
 		voters = *size/2 + 1
@@ -47,6 +50,7 @@ func main() {
 	}
 	settings.Joint = c.has("JointConsensus")
 	for id := range *size {
+		settings.Rejects = c.has("Rejects") || c.has("RejectsAlone") && id == 1
 		c.servers = append(c.servers, node.Start(id+1, settings, serverLog{c.log, id + 1}))
 	}
 	if *heartbeats > 0 {

@@ -31,6 +31,20 @@ var scenarios = map[string]func(*cluster){
 		s1.Restart()
 		s1.Process(0)
 	},
+	// The leader retries a change until it is at an index at which no server rejects it. Then s3 applies
+	// all attempts at once. This needs five servers, and Rejects or RejectsAlone.
+	"retried-change": func(c *cluster) {
+		s1 := c.servers[0]
+		withoutS3 := func(m *pb.Message) bool { return m.GetTo() != 3 }
+		c.campaign(s1, toAll)
+		for !slices.Contains(s1.Disk.Configuration.GetLearners(), 5) {
+			adapter.Check(s1.ProposeChange(node.Change{AddLearner: []uint64{5}}))
+			c.settle(s1, withoutS3)
+		}
+		c.network = nil
+		s1.Trace.Act(s1.Tick)
+		c.settle(s1, toAll)
+	},
 	"forgotten-vote": func(c *cluster) {
 		s2 := c.replicateOnlyToS2()
 		state := s2.BasicStatus()

@@ -1,7 +1,8 @@
 //! Tests the recorder on a random schedule that kills servers while they flush their traces.
 //!
 //! Usage: `kills SEED STEPS [vote|entry]`. With the last argument, the run ends with a restart in
-//! which a follower forgets its vote or an acknowledged entry.
+//! which a follower forgets its vote or an acknowledged entry. The variable `USES` can name `batch_append`,
+//! and `rejection` of membership changes.
 //! `kills idle` and `kills dead-majority` instead record a fixed run for `progress`.
 //! `kills steady HEARTBEATS WRITES` records a run without faults for a benchmark.
 
@@ -27,6 +28,10 @@ use raft_rs_trace::Recorder;
 const VOTERS: [u64; 3] = [1, 2, 3];
 const JOINING: u64 = 4;
 
+fn uses(feature: &str) -> bool {
+    std::env::var("USES").is_ok_and(|all| all.contains(feature))
+}
+
 struct Server {
     node: RawNode<Disk>,
     trace: Recorder,
@@ -41,7 +46,11 @@ impl Server {
             _ => disk.snapshot.get_metadata().get_conf_state().clone(),
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
-        let node = RawNode::new(&Config::new(id), disk, &logger).expect("config should be valid");
+        let config = Config {
+            batch_append: uses("batch_append"),
+            ..Config::new(id)
+        };
+        let node = RawNode::new(&config, disk, &logger).expect("config should be valid");
         let trace = Recorder::new(&node, &VOTERS, &[JOINING]);
         Server { node, trace }
     }
@@ -101,7 +110,8 @@ impl Server {
 
     fn apply(&mut self, committed: Vec<Entry>) {
         for entry in committed {
-            if entry.get_entry_type() == EntryType::EntryConfChange {
+            let is_rejected = uses("rejection") && entry.index % 3 != 0;
+            if entry.get_entry_type() == EntryType::EntryConfChange && !is_rejected {
                 let change = ConfChange::parse_from_bytes(&entry.data).unwrap();
                 self.act(|node| {
                     node.mut_store().conf_state = node.apply_conf_change(&change).unwrap()
