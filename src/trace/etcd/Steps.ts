@@ -10,7 +10,7 @@ interface Draft {
   state?: ObservedState
 }
 
-/** A change of the voters that a leader has appended. */
+/** A membership change that a leader has appended, and that affects the voters. */
 export interface AppendedChange {
   readonly draft: Draft
   readonly proposal: EtcdEvent
