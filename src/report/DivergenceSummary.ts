@@ -179,9 +179,10 @@ const describeReason = (reason: Reason): string =>
         ? `${received} that no earlier line of ${sender} can have sent`
         : `${received} from ${sender} with ${describeFields(differences)}`
     })
-    .with(
-      { _tag: 'SendsMore' },
-      ({ observed: [first] }) => `sent ${withArticle(typeOf(first))} that no enabled action sends`,
+    .with({ _tag: 'SendsMore' }, ({ observed: [first], differences }) =>
+      differences === undefined
+        ? `sent ${withArticle(typeOf(first))} that no enabled action sends`
+        : `sent ${withArticle(typeOf(first))} to ${first?.dest ?? 'a peer'} with ${describeFields(differences)}`,
     )
     .with(
       { _tag: 'Overtaken' },

@@ -37,6 +37,7 @@ import { deviationNamesOf, withCauseFirst } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
 import { losesOwnEntries, startsMatchAtSnapshot } from './KnownDesigns.ts'
 import { resynchronize } from './Resynchronize.ts'
+import { blameOneField } from './WrongMessages.ts'
 
 /**
  * Returns the number of logged fields and messages that a path fails to match. A restart that the line does
@@ -263,8 +264,10 @@ export const compareWithClosest = (
   const closest =
     closestStep(checkerState, line) ?? rootNode(createLineSearch(context, line, 0), state)
   const failures = reasonsFor(spec, mismatches, line)
+  const step = stepFrom(createLineSearch(context, line, 0), closest)
+  const blamed = closest.mismatches.map((mismatch) => blameOneField(spec, step, mismatch))
   const differences = closest.mismatches
-    .map((mismatch) => reasonOf(spec, mismatch, line))
+    .map((mismatch, k) => blamed[k] ?? reasonOf(spec, mismatch, line))
     .toSorted((a, b) => Number(hasOtherRole(b)) - Number(hasOtherRole(a)))
   const fallback: Reason = failures[0] ?? {
     _tag: 'OtherState',
@@ -277,11 +280,12 @@ export const compareWithClosest = (
   // Without a closest step, nothing has been compared with the logged state, so a crash excuses nothing.
   const isExcused = (reason: Reason): boolean =>
     (differences.length > 0 && isPreventedSend(line, reason)) || (isWiped && isLoss(reason))
+  // The specification's own objections would include the benign parts of the line, or of its wrong message.
+  const isPartlySafe = closest.deviations.length > 0 || blamed.some((each) => each !== undefined)
   const divergence = divergenceAt(
     checkerState,
     { server: line.server, line: number, event: events },
-    // The specification's own objections would include the benign parts of the line.
-    closest.deviations.length > 0 && differences.length > 0 ? differences : failures,
+    isPartlySafe && differences.length > 0 ? differences : failures,
     all
       .filter((reason) => !isExcused(reason))
       .map((reason) => blameMissingSend(checkerState, reason)),

@@ -70,6 +70,8 @@ export type PlainMismatch =
       readonly _tag: 'SendsMore'
       readonly actions: readonly ActionName[]
       readonly observed: readonly ObservedMessage[]
+      /** The field without which the first message would be true, if there is such a field. */
+      readonly differences?: readonly FieldDifference[]
     }
 
 /** The reason why a path failed to match its trace line. */
@@ -159,6 +161,13 @@ export const withMismatch = (node: SearchNode, mismatch: Mismatch): SearchNode =
   ...node,
   mismatches: [...node.mismatches, mismatch],
 })
+
+/** Returns the node after it has tolerated a logged send that no action sends. */
+export const withExtraSend = (node: SearchNode, logged: ObservedMessage): SearchNode => {
+  const { actions, unmatchedSends = [] } = node
+  const rest = { ...node, unmatchedSends: unmatchedSends.filter((m) => m !== logged) }
+  return withMismatch(rest, { _tag: 'SendsMore', actions, observed: [logged] })
+}
 
 const sameItems = <T>(a: readonly T[] = [], b: readonly T[] = []): boolean =>
   a.length === b.length && a.every((item, k) => item === b[k])

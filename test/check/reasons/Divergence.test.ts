@@ -120,7 +120,8 @@ test('an expected message that is missing from sent is reported as SendsOther', 
 test('a logged message that no action sends is reported as SendsMore', async (t) => {
   const sent = [{ ...request, lastLogIndex: 1 }]
   const reasons = await reasonsOf({ server: 's1', actions: ['Timeout'], sent })
-  t.deepEqual(reasons, [{ _tag: 'SendsMore', actions: ['Timeout'], observed: sent }])
+  const differences = [{ field: 'lastLogIndex', expected: '0', observed: '1', direction: 'higher' }]
+  t.deepEqual(reasons, [{ _tag: 'SendsMore', actions: ['Timeout'], observed: sent, differences }])
 })
 
 test('OtherState lists each mismatched field', async (t) => {
