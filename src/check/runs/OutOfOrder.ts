@@ -79,17 +79,23 @@ const trialMerge = async (
   newSearch: SearchFactory,
 ): Promise<LineLocation | 'unknown' | undefined> => {
   let outcome: LineLocation | 'unknown' | undefined
-  let [remaining, failures, isOver] = [suspects.size, 0, false]
-  const search = await newSearch('per-server', (checked) => {
+  const remaining = new Set(suspects.keys())
+  let [failures, isOver] = [0, false]
+  const search = await newSearch('per-server', (checked, isUnsent) => {
     const { line, number, divergence, stop } = checked
     if (isOver) return
-    if (suspects.has(number)) remaining--
-    if (isTrouble(checked)) failures++
-    else if (suspects.has(number)) outcome = { server: line.server, line: number }
+    const isSuspect = remaining.delete(number)
+    const [earliest = Infinity] = remaining
+    const fails = isTrouble(checked)
+    if (fails) failures++
+    else if (isSuspect) outcome = { server: line.server, line: number }
     if (stop !== undefined && stop.reason !== LOG_MAY_END_EARLY.reason) outcome = 'unknown'
-    // The merge breaks a cycle by blaming one of its lines. The others then match, although no order allows them.
-    const isRefuted = remaining === 0 || divergence?.reasons[0]?._tag === 'Circle'
-    isOver = outcome !== undefined || isRefuted || failures >= MAX_TRIAL_FAILURES
+    // A blocked merge blames one of the waiting lines and goes on. An earlier suspect may then match only
+    // because the blamed line counts as having sent its message.
+    const isForced =
+      fails && number > earliest && (divergence?.reasons[0]?._tag === 'Circle' || isUnsent())
+    isOver =
+      outcome !== undefined || remaining.size === 0 || isForced || failures >= MAX_TRIAL_FAILURES
   })
   const { files } = await splitByServer(run)
   const logs = files.map(({ server = '', source }) => ({ server, lines: scanLines(source) }))
@@ -153,6 +159,8 @@ export const watchOrder = (
     const exceedsSends = run.header.order === undefined && balance(checked.line)
     if (!isTrouble(checked)) return
     troubled.set(checked.number, checked.line.server)
+    // The search stops at a message that may have been sent before the trace began.
+    if (checked.stop !== undefined && run.header.inFlight === 'unknown') return
     if (exceedsSends || isUnsent()) unsent.set(checked.number, checked.line.server)
   }
   const pause = (): Promise<void> | undefined => {

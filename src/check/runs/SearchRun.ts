@@ -132,7 +132,7 @@ export const createRunSearch = (
     if (checked.number === explain) explanation = explainLine(checked)
     if (!hadFailed && prefix.length <= maxPrefix) prefix.push(checked.line)
     const { server } = checked.line
-    histories.set(server, extendHistory(histories.get(server), checked.line))
+    histories.set(server, extendHistory(histories.get(server), checked))
     const added = tally.failures().slice(knownFailures)
     if (added.length > 0) {
       const names = added.map(({ name }) => name)

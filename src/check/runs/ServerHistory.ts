@@ -1,6 +1,7 @@
 /** Summarizes the lines of each server so far, in constant space. */
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
+import type { CheckedLine } from '../Checker.ts'
 import { receivedBy } from '../search/Received.ts'
 
 type FieldsByType = Readonly<Partial<Record<MessageType, readonly string[]>>>
@@ -9,6 +10,8 @@ export interface ServerHistory {
   readonly latest: TraceLine
   readonly previous: TraceLine | undefined
   readonly hasRestarted: boolean
+  /** True if the search has matched a line that names no action with a Restart, and with nothing else. */
+  readonly hasGuessedRestart: boolean
   readonly hasNamedAction: boolean
   /** True if the server has received an AppendEntriesResponse. */
   readonly hasReceivedResponse: boolean
@@ -25,12 +28,24 @@ const commonFields = (past: FieldsByType | undefined, { sent }: TraceLine) =>
     return { ...common, [type]: common[type]?.filter(isLogged) ?? Object.keys(message) }
   }, past)
 
-export const extendHistory = (past: ServerHistory | undefined, line: TraceLine): ServerHistory => ({
-  latest: line,
-  previous: past?.latest,
-  sentFields: commonFields(past ? past.sentFields : {}, line),
-  hasRestarted: past?.hasRestarted === true || namesOf(line).includes('Restart'),
-  hasNamedAction: past?.hasNamedAction === true || namesOf(line).length > 0,
-  hasReceivedResponse:
-    past?.hasReceivedResponse === true || receivedBy(line)?.type === 'AppendEntriesResponse',
-})
+const guessesRestart = ({ line, nodes }: CheckedLine): boolean =>
+  namesOf(line).length === 0 &&
+  nodes.length > 0 &&
+  nodes.every(({ actions }) => actions.includes('Restart'))
+
+export const extendHistory = (
+  past: ServerHistory | undefined,
+  checked: CheckedLine,
+): ServerHistory => {
+  const { line } = checked
+  return {
+    latest: line,
+    previous: past?.latest,
+    sentFields: commonFields(past ? past.sentFields : {}, line),
+    hasRestarted: past?.hasRestarted === true || namesOf(line).includes('Restart'),
+    hasGuessedRestart: past?.hasGuessedRestart === true || guessesRestart(checked),
+    hasNamedAction: past?.hasNamedAction === true || namesOf(line).length > 0,
+    hasReceivedResponse:
+      past?.hasReceivedResponse === true || receivedBy(line)?.type === 'AppendEntriesResponse',
+  }
+}

@@ -22,8 +22,7 @@ import { raftSpecification } from '../raftSpecification.ts'
 import { searchHeaderOf } from '../state/PendingReads.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
 import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
-import { missingLines, type Obstacle, type SkippedLine, stopAtObstacle } from './Obstacles.ts'
-import { omissionAt } from './Omissions.ts'
+import { missingLines, type SkippedLine } from './Obstacles.ts'
 import {
   LONG_PIPE,
   type OrderWatch,
@@ -35,12 +34,12 @@ import {
 import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
 import { withRejectedChanges } from './RejectedChanges.ts'
 import { failingLinesOf } from './RepeatedHeaders.ts'
+import { reviewFailure } from './reviewFailure.ts'
 import { type FeedOptions, runCheckers } from './runCheckers.ts'
 import { createRunSearch, type RunSearch, type SearchDetails } from './SearchRun.ts'
 import { splitByServer } from './SharedFile.ts'
 import { createTolerantMonitor } from './TolerantMonitor.ts'
 import { decodeSources, type InputProblem, scanLines } from './TraceSources.ts'
-import { findUndeclaredOption } from './UndeclaredOption.ts'
 
 export interface RunOptions extends FeedOptions, CheckPolicy {
   /** Runs only the safety monitor. */
@@ -188,30 +187,6 @@ const findSetupProblem = (
 const hasEnded = (search: RunSearch | undefined): boolean =>
   search !== undefined && (search.tally.firstFailure() !== undefined || search.tally.hasStopped())
 
-/** Makes a search inconclusive if an obstacle or an omitted field may have caused its first failure. */
-const reviewFailure = async (
-  run: RunFiles,
-  { failing, conformance: found, ...details }: ReturnType<RunSearch['result']>,
-  obstacle: Obstacle | undefined,
-  { strict, isInferred }: { readonly strict: boolean; readonly isInferred: boolean },
-) => {
-  const omission = omissionAt(failing, found.coverage, isInferred ? run.header.options : [])
-  const conformance = stopAtObstacle(
-    stopAtObstacle(found, run, obstacle, strict),
-    run,
-    omission,
-    strict,
-  )
-  const [first] = failing
-  if (first === undefined) return { ...details, conformance }
-  const undeclaredOption = await findUndeclaredOption(run.header, first)
-  const differing = (first.checked.divergence?.reasons ?? []).flatMap((reason) =>
-    reason._tag === 'OtherState' ? reason.differences.map(({ field }) => field) : [],
-  )
-  const assumedUnchanged = first.omitted.filter((field) => differing.includes(field))
-  return { ...details, conformance, undeclaredOption, assumedUnchanged }
-}
-
 /** The number of lines after which the monitor is asked for violations. A shorter run gets only its report. */
 const VIOLATION_INTERVAL = 2000
 
@@ -329,18 +304,13 @@ const examineInOrder = async (run: RunFiles, setup: RunSetup) => {
   )
 }
 
-/** Checks one run. Returns a problem if its input is invalid or has no events. */
-export const checkRun = async (
+/** Checks a run whose header has been resolved. `given` is that run with the header as it was declared. */
+const checkResolved = async (
   given: RunFiles,
+  run: RunFiles,
   options: RunOptions,
 ): Promise<E.Either<InputProblem, CheckedRun>> => {
-  const decoded = await withRejectedChanges(
-    options.waitForMore ? given : await withShortFilesDecoded(given),
-  )
-  const header = await resolveHeader(decoded, options)
-  const run = { ...decoded, header }
-  const problem = findSetupProblem(run, options)
-  if (problem !== undefined) return E.left(problem)
+  const { header, files } = run
   const { accept = [], waive = [] } = header
   const policy = { accept, waive, strict: options.strict === true, require: options.require ?? [] }
   const searchHeader = searchHeaderOf(given.header, header)
@@ -353,11 +323,31 @@ export const checkRun = async (
   const { run: read, search, obstacle: shown, headers, ...found } = examined.right
   const { safety, skipped } = found
   if (safety.events === 0) return E.left(noEventsIn(run, found))
-  const obstacle = missingLines(header, skipped) ?? shown
-  const review = { strict: policy.strict, isInferred: given.header.options === undefined }
+  const mayPass = async ({ options: names = [], initial = {} }: TraceHeader): Promise<boolean> => {
+    const {
+      collect: _collect,
+      onProgress: _onProgress,
+      onViolation: _onViolation,
+      ...quiet
+    } = options
+    const other = { ...run, header: { ...header, options: names, initial } }
+    return E.exists(({ verdict }: CheckedRun) => verdict !== 'failed')(
+      await checkResolved(given, other, quiet),
+    )
+  }
+  const isInferred = given.header.options === undefined
+  const mayRecheck =
+    isInferred &&
+    files.every(({ source }) => source.peek === undefined) &&
+    safety.violations.every((each) => isWaived(each, policy))
+  const review = {
+    obstacle: missingLines(header, skipped) ?? shown,
+    strict: policy.strict,
+    isInferred,
+    mayPass: mayRecheck ? mayPass : undefined,
+  }
   const reviewed =
-    search &&
-    (await reviewFailure({ ...read, header: searchHeader }, search.result(), obstacle, review))
+    search && (await reviewFailure({ ...read, header: searchHeader }, search.result(), review))
   return E.right({
     run: given,
     header,
@@ -369,4 +359,17 @@ export const checkRun = async (
     witness: await readWitness(run, safety, policy),
     loggingMistake: await findLoggingMistake(read, safety, reviewed?.conformance, policy),
   })
+}
+
+/** Checks one run. Returns a problem if its input is invalid or has no events. */
+export const checkRun = async (
+  given: RunFiles,
+  options: RunOptions,
+): Promise<E.Either<InputProblem, CheckedRun>> => {
+  const decoded = await withRejectedChanges(
+    options.waitForMore ? given : await withShortFilesDecoded(given),
+  )
+  const run = { ...decoded, header: await resolveHeader(decoded, options) }
+  const problem = findSetupProblem(run, options)
+  return problem === undefined ? checkResolved(given, run, options) : E.left(problem)
 }

@@ -40,20 +40,31 @@ for (const [file, field] of [
     t.true(conformance?.stop?.remedy.includes(`"${field}"`))
   })
 
+const [undeclared, ...unanswered] = readLines(fileOf('option-not-inferred/async-cut'))
+const synchronous = [{ ...undeclared, options: [] }, ...unanswered] as const
+
 test('an omitted field does not excuse an unrelated deviation', async (t) => {
-  const trace = fromMessages(
-    'entries',
-    'leaderCommit',
-  )(readLines(fileOf('option-not-inferred/async-cut')))
+  const trace = fromMessages('entries', 'leaderCommit')(synchronous)
   t.deepEqual(failuresOf(await checkedRunOf(trace)), ['response-missing at 7'])
 })
 
-test('the report names an undeclared option that explains the line', async (t) => {
-  const { verdict, explanation } = await checkTrace(
-    readFileSync(fileOf('option-not-inferred/async-cut'), 'utf8'),
-  )
+test('the report names an option that the header rules out and that explains the line', async (t) => {
+  const text = synchronous.map((line) => JSON.stringify(line)).join('\n')
+  const { verdict, explanation } = await checkTrace(text)
   t.is(verdict, 'failed')
   t.regex(explanation, /Declaring AsynchronousStorage explains/)
+})
+
+test('a run without options is inconclusive if it passes with one that no line shows', async (t) => {
+  const { verdict, conformance } = await checkedRunOf([undeclared, ...unanswered])
+  t.is(verdict, 'inconclusive')
+  t.regex(conformance?.stop?.remedy ?? '', /"options" in the header, with AsynchronousStorage/)
+})
+
+test('a run without options fails if a later line fails with the option too', async (t) => {
+  const bug = { server: undeclared.servers[2], action: 'ClientRequest' }
+  const run = await checkedRunOf([undeclared, ...unanswered, bug])
+  t.like(run, { verdict: 'failed', undeclaredOption: 'AsynchronousStorage' })
 })
 
 test('a late no-op passes even if the line of the election does not show the log', async (t) => {

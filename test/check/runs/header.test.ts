@@ -104,9 +104,10 @@ const cases: readonly Case[] = [
   ],
   [
     'a missing request cannot explain the loss of an entry of the current term',
-    perServer(
-      'response-without-match-index',
-      appending({ server: 'b', state: { currentTerm: 1, lastLogIndex: 0 } }),
+    perServer('response-without-match-index', (text) =>
+      appending({ server: 'b', state: { currentTerm: 1, lastLogIndex: 0 } })(
+        declaring('"options":[]')(text),
+      ),
     ),
     1,
     /^b:4: conformance: deviates/m,

@@ -1,0 +1,360 @@
+/** Lists the fields whose omission can make a correct step look wrong, with the deviations that each can cause. */
+import deepEqual from 'deep-eql'
+import type { ActionName } from '../../raft/Actions.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import { namesOf } from '../../trace/RaftTrace.ts'
+import type { MessageType } from '../../trace/Variables.ts'
+import type { CheckedLine } from '../Checker.ts'
+import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
+import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
+import { textOf } from '../observed/Records.ts'
+import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
+import { receivedBy } from '../search/Received.ts'
+import type { ServerHistory } from './ServerHistory.ts'
+
+export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
+  /** A summary of each server's lines through this one. */
+  readonly histories: ReadonlyMap<string, ServerHistory>
+  /** Returns true if no line of the run has the field, which is named as in the coverage report. */
+  readonly neverLogs: (field: string) => boolean
+  /** Returns true if the run takes the action, whether or not a line names it. */
+  readonly takes: (action: ActionName) => boolean
+  /** True if SingleServerChanges was inferred, although no line names a change of a single voter. */
+  readonly guessesMembership: boolean
+  /** True if the header lists no options, but lists a server that is not an initial voter. */
+  readonly hasSpareServers: boolean
+  /** True if no other line deviates in the same way, and the server's own file need not show every response. */
+  readonly mayLackResponse: boolean
+  /** True if the lines come from per-server files. */
+  readonly isMerged: boolean
+  /** The names of the run's benign deviations. */
+  readonly benign: readonly string[]
+}
+
+interface Omission {
+  /** Completes the advice "log ...", by naming the field and where it belongs. */
+  readonly remedy: string
+  readonly applies: (evidence: OmissionEvidence) => boolean
+  /** Matches the names of the deviations that a wrong guess at the field can cause. */
+  readonly causes: readonly RegExp[]
+}
+
+/** Returns true if the line logs a received message of the given type, and neither end logs its field. */
+const messageOmits = (
+  { line, histories, neverLogs }: OmissionEvidence,
+  type: MessageType,
+  field: keyof ObservedMessage,
+): boolean => {
+  const m = line.message && receivedBy(line)
+  if (m?.type !== type || m[field] !== undefined) return false
+  if (histories.get(m.source ?? '')?.sentFields?.[type]?.includes(field)) return false
+  // If other requests have the field, a separate heartbeat omits nothing: it has no such field.
+  return !mayBeSeparateHeartbeat(m) || [`message.${field}`, `sent.${field}`].every(neverLogs)
+}
+
+/** Returns true if the line receives a message of the given type from a server that omits some sends. */
+const receivesUnloggedSend = (
+  { line, histories }: OmissionEvidence,
+  type: MessageType,
+): boolean => {
+  const m = receivedBy(line)
+  if (m?.type !== type) return false
+  return [...histories].some(
+    ([server, { sentFields }]) => server === (m.source ?? server) && sentFields === undefined,
+  )
+}
+
+const omitsMessages = ({ line, neverLogs }: OmissionEvidence): boolean =>
+  line.message === undefined &&
+  neverLogs('message.term') &&
+  (receivedBy(line) !== undefined || (namesOf(line).length === 0 && neverLogs('message.type')))
+
+/** Returns true if neither a response nor any request shows the index that a follower acknowledged. */
+const omitsAcknowledgments = ({ neverLogs, histories }: OmissionEvidence): boolean =>
+  neverLogs('sent.matchIndex') &&
+  ['prevLogIndex', 'entries'].some(
+    (field) => neverLogs(`message.${field}`) && neverLogs(`sent.${field}`),
+  ) &&
+  neverLogs('message.matchIndex') &&
+  [...histories.values()].some(({ hasReceivedResponse }) => hasReceivedResponse)
+
+const omitsActions = ({ histories }: OmissionEvidence): boolean =>
+  [...histories.values()].every(({ hasNamedAction }) => !hasNamedAction)
+
+const omitsLog = ({ neverLogs }: OmissionEvidence): boolean =>
+  LOG_FIELDS.every((field) => neverLogs(`state.${field}`))
+
+/** Returns true if the log ends with an entry that it did not have, which truncation alone cannot cause. */
+const endsWithNewEntry = ({ line: { state = {} }, before }: OmissionEvidence): boolean => {
+  const { lastLogIndex, lastLogTerm } = state
+  if (lastLogIndex === undefined || lastLogTerm === undefined) return false
+  return before().every((view) => termOfEntry(view, lastLogIndex) !== lastLogTerm)
+}
+
+/** Returns true if the line shows the same state as its server's previous line. */
+const changesNothing = ({ line: { server, state }, histories }: OmissionEvidence): boolean =>
+  state !== undefined && deepEqual(state, histories.get(server)?.previous?.state)
+
+/** Returns true if the line shows the log that its server had before. */
+const keepsLog = ({ line: { state = {} }, before }: OmissionEvidence): boolean =>
+  before().some((view) => {
+    const term = termOfEntry(view, lastIndex(view))
+    return lastIndex(view) === observedLastIndex(state) && (state.lastLogTerm ?? term) === term
+  })
+
+/** Returns true if etcd would ignore the line's request and acknowledge commitIndex, which no response shows. */
+const mayAcknowledgeCommit = (evidence: OmissionEvidence): boolean => {
+  const { line, before, neverLogs } = evidence
+  return (
+    (line.sent?.some(({ success }) => success !== false) ?? true) &&
+    neverLogs('sent.matchIndex') &&
+    (line.sent !== undefined || neverLogs('message.matchIndex')) &&
+    before().some(({ commitIndex }) => (line.message?.prevLogIndex ?? Infinity) < commitIndex)
+  )
+}
+
+/** Returns true if a leader commits an entry from its own term. The monitor checks that a quorum stores it. */
+const commitsOwnEntry = ({ line: { state, sent = [] }, before }: OmissionEvidence): boolean =>
+  sent.every(({ leaderCommit = 0 }) => leaderCommit <= (state?.commitIndex ?? 0)) &&
+  before().some(
+    (view) =>
+      textOf(view.role) === 'Leader' &&
+      view.commitIndex < (state?.commitIndex ?? 0) &&
+      termOfEntry(view, state?.commitIndex ?? 0) === view.currentTerm,
+  )
+
+const WRONG_REQUEST = [/^AppendEntriesRequest\.(?!term-)/]
+
+const WRONG_VOTE = [/^(campaigned|pre-vote|stepped-down)-without-cause$/, /^PreVoteResponse\./]
+
+const WRONG_FOLLOWER_COMMIT = [/^commit-index-(behind|lowered|unverified)$/]
+
+const WRONG_LEADER_COMMIT = [
+  /^(HandleAppendEntriesResponse|CompleteWrite|Server)\.(commitIndex|matchIndex)-higher$/,
+  /^AdvanceCommitIndex\.disabled/,
+  /^(match-index-inferred|heartbeat-uncapped)$/,
+]
+
+const WRONG_ENTRIES = [
+  ...WRONG_FOLLOWER_COMMIT,
+  /^(log-changed-without-cause|(message|higher-term)-ignored|acknowledged-beyond-request)$/,
+  /^AppendEntriesResponse\.(matchIndex|success)-/,
+  /^HandleAppendEntriesRequest\.(log-longer|log-higher|commitIndex-higher)$/,
+]
+
+const inMessage = (
+  type: MessageType,
+  field: keyof ObservedMessage,
+  causes: readonly RegExp[],
+): Omission => ({
+  remedy: `"${field}" in each ${type}`,
+  applies: (evidence) => messageOmits(evidence, type, field),
+  causes,
+})
+
+export const OMISSIONS: readonly Omission[] = [
+  inMessage('AppendEntriesRequest', 'prevLogIndex', WRONG_ENTRIES),
+  inMessage('AppendEntriesRequest', 'entries', WRONG_ENTRIES),
+  {
+    // A short batch of entries can replace a longer, conflicting suffix.
+    remedy: '"entries" in each AppendEntriesRequest',
+    applies: (evidence) =>
+      messageOmits(evidence, 'AppendEntriesRequest', 'entries') && endsWithNewEntry(evidence),
+    causes: [/^HandleAppendEntriesRequest\.log-(shorter|lower)$/],
+  },
+  inMessage('AppendEntriesRequest', 'leaderCommit', WRONG_FOLLOWER_COMMIT),
+  inMessage('AppendEntriesRequest', 'term', WRONG_REQUEST),
+  {
+    remedy: '"matchIndex" in each AppendEntriesResponse',
+    applies: omitsAcknowledgments,
+    causes: WRONG_LEADER_COMMIT,
+  },
+  inMessage('PreVoteResponse', 'voteGranted', WRONG_VOTE),
+  inMessage('RequestVoteResponse', 'voteGranted', WRONG_VOTE),
+  {
+    remedy: 'each received "message"',
+    applies: omitsMessages,
+    causes: [...WRONG_LEADER_COMMIT, ...WRONG_VOTE],
+  },
+  {
+    remedy: 'each received "message"',
+    applies: (evidence) =>
+      omitsMessages(evidence) &&
+      [undefined, 'AppendEntriesRequest'].includes(receivedBy(evidence.line)?.type),
+    causes: WRONG_ENTRIES,
+  },
+  {
+    // etcd ignores a request that starts below commitIndex, and acknowledges commitIndex instead.
+    remedy: '"matchIndex" in each AppendEntriesResponse',
+    applies: mayAcknowledgeCommit,
+    causes: [/^(commit-index-behind|message-ignored)$/],
+  },
+  {
+    // It also ignores the entries of such a request, even if they are new or conflict with its own.
+    remedy: '"matchIndex" in each AppendEntriesResponse',
+    applies: (evidence) => mayAcknowledgeCommit(evidence) && keepsLog(evidence),
+    causes: [/^HandleAppendEntriesRequest\.(log-\w+|commitIndex-lower)$/],
+  },
+  {
+    // A follower with a conflicting log accepts a heartbeat that starts at an earlier index than nextIndex.
+    remedy: '"prevLogIndex" in each AppendEntriesRequest',
+    applies: (evidence) =>
+      receivesUnloggedSend(evidence, 'AppendEntriesResponse') &&
+      ['message.prevLogIndex', 'sent.prevLogIndex', 'message.matchIndex'].every(evidence.neverLogs),
+    causes: [/^message-unusual$/],
+  },
+  {
+    remedy: '"entries" in each AppendEntriesRequest',
+    applies: (evidence) =>
+      receivedBy(evidence.line)?.type === 'AppendEntriesResponse' &&
+      omitsLog(evidence) &&
+      ['message.entries', 'sent.entries'].every(evidence.neverLogs),
+    causes: [/^AppendEntriesResponse\.matchIndex-higher$/, ...WRONG_LEADER_COMMIT],
+  },
+  {
+    remedy: '"lastLogIndex" and "lastLogTerm" in "state"',
+    applies: omitsLog,
+    causes: [
+      /^AppendEntriesRequest\.(sent-unexpectedly|entries-longer)$/,
+      /^Restart\.durableIndex-lower$/,
+    ],
+  },
+  {
+    remedy: '"commitIndex" in "state"',
+    applies: ({ line, neverLogs }) => neverLogs('state.commitIndex') && line.interrupted !== true,
+    causes: [/\.(lastApplied-higher|configuration-different)$/, /^Restart\.role-Leader$/],
+  },
+  {
+    // Only its role shows that a leader has kept leading after a restart.
+    remedy: '"role" in "state"',
+    applies: ({ line, histories, neverLogs }) =>
+      neverLogs('state.role') && histories.get(line.server)?.hasRestarted === true,
+    causes: [/^AppendEntriesRequest\.sent-unexpectedly$/, ...WRONG_LEADER_COMMIT],
+  },
+  {
+    remedy: '"snapshot" in "state"',
+    applies: ({ line: { state } }) => state?.log !== undefined && state.snapshot === undefined,
+    causes: [/^TakeSnapshot\.log-longer$/],
+  },
+  {
+    // A follower may record its leader as its vote, which looks like a second vote without the message.
+    remedy: 'each received "message"',
+    applies: (evidence) => omitsMessages(evidence) && namesOf(evidence.line).length === 0,
+    causes: [/\.votedFor-(set|different)$/],
+  },
+  {
+    // Only single-server changes wait for the leader's first commit, but both kinds have learners.
+    remedy: 'the "options" in the header',
+    applies: ({ line, guessesMembership }) =>
+      guessesMembership && namesOf(line).some((name) => name.endsWith('Learner')),
+    causes: [/^membership-changed-early$/],
+  },
+  {
+    remedy: 'the "action" of each line',
+    applies: omitsActions,
+    causes: [/\.readRound-higher$/],
+  },
+  {
+    remedy: '"sent" on each line',
+    applies: ({ line }) => line.sent === undefined,
+    causes: [/^TimeoutNow\.disabled-by-matchIndex$/],
+  },
+  {
+    // A leader gives up its lease when it sends TimeoutNow, which it may do at the end of any step.
+    remedy: '"sent" on each line',
+    applies: ({ line }) => line.sent === undefined && line.state?.leaseWindow === 'GivenUp',
+    causes: [/\.leaseWindow-different$/],
+  },
+  {
+    // A leader may send TimeoutNow in the middle of a step that then appends C-new or ends the transfer.
+    remedy: '"sent" on each line',
+    applies: (evidence) =>
+      receivesUnloggedSend(evidence, 'TimeoutNowRequest') && evidence.takes('TransferLeadership'),
+    causes: [/^TimeoutNowRequest\.never-sent$/, /^message-unusual$/],
+  },
+  {
+    // A pre-vote does not change the voter's state, so only its response shows how it decided.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) =>
+      receivedBy(line)?.type === 'PreVoteResponse' && neverLogs('sent.type'),
+    causes: [/^message-unusual$/, /^PreVoteResponse\./],
+  },
+  {
+    // A server that has a live leader may deny a vote without changing its state, even its term.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) => line.message?.voteGranted === false && neverLogs('sent.type'),
+    causes: [/^message-unusual$/],
+  },
+  {
+    // A busy follower may reject a valid request. Without the rejection, it seems to drop the entries.
+    remedy: '"sent" on each line',
+    applies: ({ line, neverLogs }) =>
+      receivedBy(line)?.type === 'AppendEntriesRequest' &&
+      line.sent === undefined &&
+      neverLogs('sent.type') &&
+      line.message?.term === line.state?.currentTerm &&
+      line.state?.role === 'Follower',
+    causes: [/^message-ignored$/],
+  },
+  {
+    // Half of the initial voters can be a majority of the current ones, if only an action would show a change.
+    remedy: 'the "action" of each line',
+    applies: (evidence) => evidence.hasSpareServers && omitsActions(evidence),
+    causes: [/^committed-by-unusual-quorum$/],
+  },
+  {
+    // The message may be one that only a benign deviation sends, such as the denial of a disregarded request.
+    remedy: 'each received "message"',
+    applies: (evidence) =>
+      evidence.line.message === undefined &&
+      evidence.neverLogs('sent.type') &&
+      changesNothing(evidence),
+    causes: [/\.never-sent$/],
+  },
+  {
+    // The merge does not try every order of the lines that match only with a benign deviation. It can thus
+    // match a voter's line with an earlier request, and never send the response that the candidate receives.
+    remedy: 'each received "message"',
+    applies: (evidence) =>
+      evidence.isMerged && evidence.benign.length > 0 && omitsMessages(evidence),
+    causes: [/Vote(Request|Response)\.never-sent$/, /^Handle\w+Vote\w+\.currentTerm-higher$/],
+  },
+  {
+    // A leader may replicate to a server outside its configuration while a change waits for it to catch up.
+    remedy: 'each received "message"',
+    applies: (evidence) =>
+      evidence.benign.includes('change-postponed') &&
+      omitsMessages(evidence) &&
+      evidence.neverLogs('sent.type'),
+    causes: [/^AppendEntriesRequest\.never-sent$/],
+  },
+  {
+    // No logged value shows how far the server has committed, or how much an earlier snapshot left. Without
+    // any state, the monitor could not report the damage of a premature snapshot, so that line is not excused.
+    remedy: '"commitIndex" and "snapshot" in "state"',
+    applies: ({ line, neverLogs }) =>
+      namesOf(line).includes('TakeSnapshot') &&
+      line.state !== undefined &&
+      ['state.commitIndex', 'state.snapshot'].every(neverLogs),
+    causes: [/^(TakeSnapshot|AdvanceCommitIndex)\.disabled$/],
+  },
+  {
+    // A commit on receiving a response is not excused, because that is how a leader that miscounts looks.
+    remedy: 'each response that a leader receives, and declare "complete":["received"]',
+    applies: (evidence) =>
+      evidence.mayLackResponse &&
+      receivedBy(evidence.line)?.type !== 'AppendEntriesResponse' &&
+      commitsOwnEntry(evidence),
+    causes: [
+      ...WRONG_LEADER_COMMIT,
+      /\.(commitIndex|leaderCommit)-higher$/,
+      /\.disabled-by-commitIndex$/,
+    ],
+  },
+  {
+    // A leader that steps down looks like one that restarts, except that it keeps its pending writes.
+    remedy: 'the "action" of each line',
+    applies: ({ line, histories }) => histories.get(line.server)?.hasGuessedRestart === true,
+    causes: [/^CompleteWrite\.disabled-by-stored$/, /\.durableIndex-lower$/],
+  },
+]

@@ -1,0 +1,132 @@
+/** Tests correct runs that seem to deviate because of an omitted field, and similar runs that must still fail. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
+import { readLines } from './Removals.ts'
+
+const CASES = 'test/check/runs/cases/omissions'
+const HEADER = { format: 'raft-trace', version: 1, servers: ['a', 'b', 'c'], options: [] }
+
+interface Line {
+  readonly server: string
+}
+
+const textOf = (lines: readonly object[]): string =>
+  lines.map((line) => JSON.stringify(line)).join('\n')
+
+const perServer = (header: object, lines: readonly Line[]) =>
+  Object.fromEntries(
+    HEADER.servers.map((id) => [
+      id,
+      textOf([header, ...lines.filter(({ server }) => server === id)]),
+    ]),
+  )
+
+const step = (server: string, action: string, state?: object, more?: object) => ({
+  server,
+  action,
+  state,
+  ...more,
+})
+
+const elect = (term: number) => [
+  step('a', 'Timeout', { currentTerm: term }),
+  step(
+    'b',
+    'HandleRequestVoteRequest',
+    { currentTerm: term, votedFor: 'a' },
+    { message: { source: 'a', term } },
+  ),
+  step(
+    'a',
+    'HandleRequestVoteResponse',
+    { role: 'Leader' },
+    { message: { source: 'b', term, voteGranted: true } },
+  ),
+]
+
+/** Returns the lines in which b stores an entry of leader a. */
+const replicate = (index: number) => {
+  const entries = [{ term: 1, value: 'x' }]
+  const request = { source: 'a', term: 1, prevLogIndex: index - 1, entries }
+  return [
+    step('a', 'ClientRequest', { lastLogIndex: index }),
+    step('b', 'HandleAppendEntriesRequest', { lastLogIndex: index }, { message: request }),
+  ]
+}
+
+const commits = (commitIndex: number) => step('a', 'AdvanceCommitIndex', { commitIndex })
+const UNCOUNTED = [...elect(1), ...replicate(1), commits(1)]
+
+const completingWriteAfter = (line: object) =>
+  textOf([
+    { ...HEADER, options: ['AsynchronousStorage'] },
+    ...elect(1),
+    step('a', 'ClientRequest', { lastLogIndex: 1 }),
+    { server: 'a', state: { role: 'Follower', lastLogIndex: 1 }, ...line },
+    step('a', 'CompleteWrite', { durableIndex: 1 }),
+  ])
+
+const caseNamed = (name: string): string => readFileSync(`${CASES}/${name}.ndjson`, 'utf8')
+
+const withLastState = (name: string, changes: object): string => {
+  const [header, ...lines] = readLines(`${CASES}/${name}.ndjson`)
+  const last = lines.at(-1)
+  return textOf([header, ...lines.slice(0, -1), { ...last, state: { ...last?.state, ...changes } }])
+}
+
+const filesIn = (name: string) =>
+  Object.fromEntries(
+    readdirSync(`${CASES}/${name}`).map((file) => [
+      file,
+      readFileSync(`${CASES}/${name}/${file}`, 'utf8'),
+    ]),
+  )
+
+const CORRECT = [
+  ['a request below commitIndex is ignored', caseNamed('commit-acknowledged'), 'matchIndex'],
+  ['a disregarded request is denied', caseNamed('denial-unlogged'), 'message'],
+  ['a snapshot follows an unlogged commit', caseNamed('snapshot-without-commit'), 'commitIndex'],
+  [
+    'per-server files have an election with benign deviations',
+    filesIn('merged-election'),
+    'message',
+  ],
+  ["a leader's file lacks a response", perServer(HEADER, UNCOUNTED), 'received'],
+  ['the voters change without an action', caseNamed('voters-changed'), 'action'],
+  ['a new server catches up', filesIn('catch-up'), 'message'],
+  ['a leader steps down during a write', completingWriteAfter({}), 'action'],
+] as const
+
+for (const [situation, trace, field] of CORRECT)
+  test(`the report asks for ${field} if ${situation}`, async (t) => {
+    const { verdict, explanation } = await checkTrace(trace)
+    t.is(verdict, 'inconclusive', explanation)
+    t.regex(explanation, new RegExp(`Next: log .*"${field}"`))
+  })
+
+const FAULTY = {
+  'a request below commitIndex empties the log': withLastState('commit-acknowledged', {
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+  }),
+  'a vote that was never sent elects a leader': withLastState('denial-unlogged', {
+    role: 'Leader',
+  }),
+  'a leader commits without a response, and all responses are logged': perServer(
+    { ...HEADER, complete: ['received'] },
+    UNCOUNTED,
+  ),
+  'a leader commits without a response twice': perServer(HEADER, [
+    ...UNCOUNTED,
+    ...replicate(2),
+    commits(2),
+  ]),
+  'a write completes after a logged restart': completingWriteAfter({ action: 'Restart' }),
+}
+
+for (const [bug, trace] of Object.entries(FAULTY))
+  test(`no omitted field excuses that ${bug}`, async (t) => {
+    const { verdict, explanation } = await checkTrace(trace)
+    t.is(verdict, 'failed', explanation)
+  })
