@@ -15,6 +15,10 @@
 (*                                                                             *)
 (*   leader    a present or past state of a leader, as [server, term, log,     *)
 (*             commitIndex, readRound]. The log includes compacted entries     *)
+(*   follower  a present or past state of a follower, as [server, term, log],  *)
+(*             if it has lost none of that log in a crash since                *)
+(*   kept      the number of those entries that it still has. The leader of a  *)
+(*             later term has replaced the rest                                *)
 (*   taken     a snapshot of a prefix of the committed entries                 *)
 (*   replayed  the state machine after the entries that the action leaves      *)
 (*             applied, or that its snapshot covers                            *)
@@ -324,4 +328,39 @@ SnapshotAt(i, n, replayed) ==
   /\ log' = [log EXCEPT ![i] = EntriesOf(i, n + 1, LastIndex(i))]
   /\ CompactStored(i, n, TermAt(i, n))
   /\ UNCHANGED <<messages, currentTerm, votedFor, incoming, commitVars, roleVars>>
+
+-----------------------------------------------------------------------------
+(* 10. Acknowledge a write in the term in which it began, however late.        *)
+
+\* A server acknowledges entries that it had as a follower in m.term, although it may have left
+\* that term before they were durable. Every vote that it has cast since took them into account.
+\* That would not be true of entries that it received only later, or lost in a crash in between.
+AcknowledgeLate(m, leader, follower, kept) ==
+  LET n == m.matchIndex IN
+  /\ m.type = "AppendEntriesResponse"
+  /\ m.source = follower.server
+  /\ m.term = follower.term
+  /\ m.term = leader.term
+  /\ n <= Len(follower.log)
+  /\ n <= Len(leader.log)
+  /\ TermIn(follower.log, n) = TermIn(leader.log, n)
+  /\ Min(n, kept) <= DurableIndex(m.source)
+  /\ m.readRound = 0
+  /\ Send(m)
+  /\ UNCHANGED serverVars
+
+-----------------------------------------------------------------------------
+(* 11. Make a write durable in parts.                                          *)
+
+\* The oldest write in progress on server i reaches stable storage through index n. The write
+\* stays in progress, and a crash now leaves exactly the entries through n.
+CompletePartOfWrite(i, n) ==
+  LET pending == Tail(stored[i])
+      count   == Max(0, n - LastIncluded(i))
+  IN
+  /\ Len(stored[i]) > 1
+  /\ CommonPrefixLength(Head(stored[i]), Head(pending)) <= count
+  /\ count <= Len(Head(pending))
+  /\ stored' = [stored EXCEPT ![i] = <<Prefix(Head(pending), count)>> \o pending]
+  /\ UNCHANGED <<messages, currentTerm, votedFor, log, snapshotVars, commitVars, roleVars>>
 =============================================================================

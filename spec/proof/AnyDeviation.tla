@@ -13,8 +13,11 @@ CONSTANTS
 \* The theorems hold for any definitions of Execute, DataOf and MachineOf with this property.
 ASSUME \A whole \in AnyMachine : MachineOf(DataOf(whole)) = whole
 
-VARIABLE
-  pastLeaders  \* every earlier state of a leader
+VARIABLES
+  pastLeaders,   \* every earlier state of a leader
+  pastFollowers  \* every earlier state of a follower whose log has survived since
+
+pastStates == <<pastLeaders, pastFollowers>>
 
 CommittedEntries == [k \in DOMAIN committed |-> committed[k].entry]
 
@@ -26,6 +29,27 @@ LeaderStates ==
   pastLeaders \cup
     {[server |-> i, term |-> currentTerm[i], log |-> WholeLog(i), commitIndex |-> commitIndex[i],
       readRound |-> readRound[i]] : i \in {j \in Server : role[j] = "Leader"}}
+
+\* TRUE if a server still has the first n entries of the log that it had as the given follower,
+\* and the next entry, if any, conflicts with the leader of a later term. A server deletes only
+\* conflicting entries (§5.3), so only a crash can make this false for every n.
+HasKept(follower, n) ==
+  /\ n <= Len(follower.log)
+  /\ n <= Len(WholeLog(follower.server))
+  /\ Prefix(WholeLog(follower.server), n) = Prefix(follower.log, n)
+  /\ n < Len(follower.log) =>
+       \E leader \in LeaderStates :
+         /\ leader.term > follower.term
+         /\ n < Len(leader.log)
+         /\ TermIn(leader.log, n + 1) # TermIn(follower.log, n + 1)
+
+KeptLengths(follower) == {n \in AnyNumber : HasKept(follower, n)}
+
+\* The present and past states of all followers, as long as they have lost no entry in a crash.
+FollowerStates ==
+  {follower \in pastFollowers : \E n \in AnyNumber : HasKept(follower, n)} \cup
+    {[server |-> i, term |-> currentTerm[i], log |-> WholeLog(i)] :
+       i \in {j \in Server : AsynchronousStorage /\ role[j] = "Follower" /\ LastIndex(j) > 0}}
 
 CommittedIndexes == 0..Len(committed)
 
@@ -61,10 +85,13 @@ Deviate ==
        CopyEntries(i, leader, last, n)
   \/ \E i \in Server, leader \in LeaderStates, n \in AnyNumber : DiscardConflicting(i, leader, n)
   \/ \E i \in Server, n \in CommittedIndexes : SnapshotAt(i, n, Replicated(n))
+  \/ \E m \in AnyMessage, leader \in LeaderStates, follower \in FollowerStates :
+       \E kept \in KeptLengths(follower) : AcknowledgeLate(m, leader, follower, kept)
+  \/ \E i \in Server, n \in AnyNumber : CompletePartOfWrite(i, n)
 
-RecordLeaders == pastLeaders' = LeaderStates
+RecordStates == pastLeaders' = LeaderStates /\ pastFollowers' = FollowerStates
 
-PrinciplesInit == SafetyInit /\ pastLeaders = {}
-PrinciplesNext == (Next \/ Deviate) /\ Record /\ RecordLeaders
-PrinciplesSpec == PrinciplesInit /\ [][PrinciplesNext]_<<vars, safetyVars, pastLeaders>>
+PrinciplesInit == SafetyInit /\ pastLeaders = {} /\ pastFollowers = {}
+PrinciplesNext == (Next \/ Deviate) /\ Record /\ RecordStates
+PrinciplesSpec == PrinciplesInit /\ [][PrinciplesNext]_<<vars, safetyVars, pastStates>>
 =============================================================================

@@ -2,7 +2,7 @@
  * Behaviors that end by violating a property that random corruptions rarely violate. The comparison
  * with the model checker needs both values of each formula. In both behaviors, s1 is the only voter.
  */
-const recorded = (step: string): string => String.raw`${step} /\ Record /\ RecordLeaders`
+const recorded = (step: string): string => String.raw`${step} /\ Record /\ RecordStates`
 const ELECTION = ['Timeout("s1")', 'BecomeLeader("s1")']
 
 /**
@@ -32,6 +32,6 @@ export const STALE_READ = [
     'ServeRead("s1")',
     'BeginReadRound("s1")',
   ].map(recorded),
-  String.raw`readsNeed' = [i \in Server |-> 2] /\ UNCHANGED <<vars, leaders, committed, pastLeaders>>`,
+  String.raw`readsNeed' = [i \in Server |-> 2] /\ UNCHANGED <<vars, leaders, committed, pastStates>>`,
   recorded('ServeRead("s1")'),
 ]

@@ -105,7 +105,7 @@ const raftBehavior = (
     { commands: ['x'], clientIds: [2], sequenceNums: [1], voterSets: [['s2']] },
   )}
     AnyMachine = {}  AnyMessage = {}  AnyEntry = {}  AnyNumber = {}`,
-  steps: steps.map((step) => String.raw`${step} /\ Record /\ UNCHANGED pastLeaders`),
+  steps: steps.map((step) => String.raw`${step} /\ Record /\ UNCHANGED pastStates`),
 })
 
 /** Behaviors of `SafetySpec` that take every action of `Next`. */
@@ -181,18 +181,34 @@ const TWO_TERMS = [
   'VoteForLeader("s1", StateOf("s2"))',
 ]
 
-/** With a fixed membership, s2 loses term 1, follows s1, and is a candidate again. */
-const LOST_ELECTION = [
-  'Campaign("s2", FALSE)',
+/** s1 wins term 1 with the vote of s3, and appends an entry. */
+const FIRST_ENTRY = [
   'Campaign("s1", FALSE)',
   'RequestVote("s1", "s3")',
   'Resign("s3", 1, FALSE)',
   ...exchange('RequestVote'),
   'BecomeLeader("s1")',
   'AppendAnyEntry("s1", CommandIn(1))',
+]
+
+/** With a fixed membership, s2 loses term 1, follows s1, and is a candidate again. */
+const LOST_ELECTION = [
+  'Campaign("s2", FALSE)',
+  ...FIRST_ENTRY,
   'Resign("s2", 1, FALSE)',
   'CopyEntries("s2", StateOf("s1"), 1, 0)',
   'ResumeCampaign("s2", StateOf("s1"))',
+]
+
+/** s2 campaigns in term 2 while it writes two entries of term 1, and then acknowledges the first. */
+const LATE_WRITE = [
+  ...FIRST_ENTRY,
+  'AppendAnyEntry("s1", CommandIn(1))',
+  'Resign("s2", 1, FALSE)',
+  'CopyEntries("s2", StateOf("s1"), 2, 0)',
+  'Campaign("s2", FALSE)',
+  'CompletePartOfWrite("s2", 1)',
+  'AcknowledgeLate(Acknowledgment(1), StateOf("s1"), PastFollower("s2"), 2)',
 ]
 
 const behavior = (
@@ -204,13 +220,14 @@ const behavior = (
   constants: `${constantsSection({ servers: SERVERS, options, maxSessions: 1 }, { commands: ['x', 'y'] })}
     AnyMessage <- WitnessMessages  AnyEntry <- WitnessEntries  AnyNumber = {0, 1, 2}
     AnyMachine = {}`,
-  steps: steps.map((step) => String.raw`(${step}) /\ Record /\ RecordLeaders`),
+  steps: steps.map((step) => String.raw`(${step}) /\ Record /\ RecordStates`),
 })
 
 /** Behaviors of `PrinciplesSpec` that take every action of `Principles.tla`. */
 export const PRINCIPLES_WITNESSES = [
   behavior('TwoTerms', ['SingleServerChanges', 'Compaction'], TWO_TERMS),
   behavior('LostElection', [], LOST_ELECTION),
+  behavior('LateWrite', ['AsynchronousStorage'], LATE_WRITE),
 ]
 
 /** The definitions that the constants and the steps refer to. */
@@ -218,6 +235,7 @@ export const WITNESS_DEFINITIONS = String.raw`
 InFlight(type) == CHOOSE m \in DOMAIN messages : m.type = type
 StateOf(i) == CHOOSE leader \in LeaderStates :
   leader.server = i /\ leader.log = WholeLog(i) /\ leader.commitIndex = commitIndex[i]
+PastFollower(i) == CHOOSE follower \in FollowerStates : follower.server = i
 CommandIn(t) == [term |-> t, value |-> "x"]
 Removal == [term |-> 1, configuration |-> [InitialConfiguration EXCEPT !.voters = {"s1", "s2"}]]
 InTerm1(type, i, j) == [type |-> type, source |-> i, dest |-> j, term |-> 1]

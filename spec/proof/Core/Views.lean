@@ -211,6 +211,7 @@ def specOf (w : Node → View) (c : Counts) : State where
   committed := []
   readsNeed _ := 0
   pastLeaders := ∅
+  pastFollowers := ∅
 
 /-- The state in which server `i` is `v`, and the others are as in `w`. -/
 def stateAt (w : Node → View) (i : Node) (v : View) (c : Counts) := specOf (put w i v) c

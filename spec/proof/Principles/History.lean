@@ -1,5 +1,6 @@
 import Generated.PrinciplesConjuncts
 import Raft.Safety
+import Rules.LateAcks
 /-!
 # The meaning of the guards
 
@@ -82,30 +83,43 @@ theorem ValidLeader.committed_take (L : ValidLeader a l) (le : n ≤ l.commitInd
     a.Committed l.term (l.log.take n) :=
   L.committed.mono (Nat.le_refl _) (List.take_prefix_take_left le)
 
-/-- The inductive invariant: that of Raft, and one clause for the new history variable. -/
+theorem Records.wholeLog_eq (H : Records s a) (R : Refines s a) : WholeLog s i = a.log i := by
+  have V := R.server i
+  have ordered := V.indexes_ordered
+  have recorded := H.commitIndex_le R i
+  have log : app s.log i = (a.log i).drop (LastIncluded s i) := V.log
+  rw [WholeLog, committedEntries_eq, prefix_eq (by rw [s.committedLog_length]; omega),
+    ← H.take_eq R (i := i) (by omega), log, List.take_append_drop]
+
+/-- In one of the given states, server `j` was a follower in term `t` and had the entry `p`. -/
+def HadIn (states : Set FollowerState) (j : Node) (t : Nat) (p : Log) : Prop :=
+  ∃ f, f ∈ states ∧ f.server = j ∧ f.term = t ∧ p <+: f.log
+
+/-- The present states of the followers may join their past ones. -/
+theorem Records.awaits (H : Records s a) (R : Refines s a)
+    (past : Rules.Awaits a (HadIn s.pastFollowers)) : Rules.Awaits a (HadIn (FollowerStates s)) := by
+  refine past.add R.invariant ?_
+  rintro _ _ p ⟨f, ⟨old, _⟩ | ⟨i, _, rfl⟩, rfl, rfl, has⟩
+  · exact .inl ⟨f, old, rfl, rfl, has⟩
+  · exact .inr ⟨(R.server i).currentTerm.symm, H.wholeLog_eq R ▸ has⟩
+
+/-- The inductive invariant: that of Raft, and one clause for each new history variable. -/
 structure Tracks (s : State) (a : Rules.State) : Prop where
   refines : Refines s a
   records : Records s a
   pastLeaders : ∀ l, l ∈ s.pastLeaders → ValidLeader a l
+  followers : Rules.Awaits a (HadIn (FollowerStates s))
 
 namespace Tracks
 variable (T : Tracks s a)
 include T
-
-private theorem wholeLog_eq : WholeLog s i = a.log i := by
-  have V := T.refines.server i
-  have ordered := V.indexes_ordered
-  have recorded := T.records.commitIndex_le T.refines i
-  have log : app s.log i = (a.log i).drop (LastIncluded s i) := V.log
-  rw [WholeLog, committedEntries_eq, prefix_eq (by rw [s.committedLog_length]; omega),
-    ← T.records.take_eq T.refines (i := i) (by omega), log, List.take_append_drop]
 
 theorem leader (known : l ∈ LeaderStates s) : ValidLeader a l := by
   rcases known with past | ⟨i, ⟨_, role⟩, rfl⟩
   · exact T.pastLeaders l past
   have V := T.refines.server i
   have ⟨leads, own⟩ := V.leader role
-  simp only [T.wholeLog_eq]
+  simp only [T.records.wholeLog_eq T.refines]
   exact ⟨leads, own ▸ List.prefix_refl _, V.indexes.2.2, V.committed⟩
 
 /-- By Log Matching, `Agrees` tells whether a server has all of a leader's first `n` entries. -/

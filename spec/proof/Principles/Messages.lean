@@ -73,7 +73,7 @@ theorem sendElectionMessage (T : Tracks s a) (h : SendElectionMessage s s' m) :
   all_goals exact fun type => by simp [type] at types
 
 /-- A response is valid if its sender is a replica of the entries that it acknowledges. -/
-private theorem response_valid
+theorem response_valid
     (type : m.type = "AppendEntriesResponse" ∨ m.type = "InstallSnapshotResponse")
     (replica : IsReplica a m.term m.source (AcknowledgedIn m)) : ValidMessage a m := by
   unfold AcknowledgedIn at replica
@@ -111,7 +111,7 @@ theorem respondToLeader (T : Tracks s a) (known : l ∈ LeaderStates s)
   · exact T.refines.of_same_servers m.source
       (.of_send h.Send (response_valid type (current ▸ T.replica_of_committed committed)))
       (by simp_step h [])
-  obtain ⟨a', A, commits, _, acked, V'⟩ :=
+  obtain ⟨a', A, commits, _, _, acked, V'⟩ :=
     V.acknowledge_durable (p := (a.log m.source).take (AcknowledgedIn m)) T.refines.invariant
       (show a.HasLeader (s.currentTerm m.source) from term ▸ L.elected) (List.take_prefix _ _)
       (show _ <+: a.leaderLog (s.currentTerm m.source) from

@@ -80,6 +80,9 @@ private theorem respond (h : Respond s s' m) : MaySendRound s a m where
   response type positive :=
     absurd (h.type_AppendEntriesResponse_readRound type) (Nat.ne_of_gt positive)
 
+private theorem acknowledgeLate {f} (h : AcknowledgeLate s s' m l f k) : MaySendRound s a m :=
+  ⟨by simp [h.type_AppendEntriesResponse], fun _ positive => absurd h.readRound (Nat.ne_of_gt positive)⟩
+
 private theorem respondToLeader (h : RespondToLeader s s' m l)
     (B : Begun s a l.term l.readRound) : MaySendRound s a m where
   request type := by simpa [type] using h.type_AppendEntriesResponse_InstallSnapshotResponse
@@ -97,6 +100,7 @@ theorem deviate (begun : ∀ l, l ∈ LeaderStates s → Begun s a l.term l.read
     rename_i action
     first | refine .of_send action.Send ?_ | exact .of_eq action.messages'
   all_goals try with_reducible first
+    | exact acknowledgeLate action
     | exact respond action
     | exact respondToLeader action (begun _ ‹_›)
     | exact sendElectionMessage action
@@ -104,6 +108,14 @@ theorem deviate (begun : ∀ l, l ∈ LeaderStates s → Begun s a l.term l.read
     | exact sendSnapshot action
 
 end MaySendRound
+
+/-- Read rounds do not depend on the acknowledgments in the history. -/
+private theorem ValidReads.with_acknowledged (D : ValidReads s a) (acknowledged) :
+    ValidReads s { a with acknowledged } where
+  ownCommits := D.ownCommits
+  messages m sent carries := { D.messages m sent carries with }
+  waiting i positive := (D.waiting i positive).imp fun _ W =>
+    { W with precedes := { W.precedes with validLog := (W.precedes.validLog · |>.sameHistory) } }
 
 theorem PrinciplesSpec.validReads (spec : PrinciplesSpec run) (assumptions : Assumptions) (n) :
     ∃ a, Tracks (run n) a ∧ ValidReads (run n) a ∧
@@ -115,12 +127,14 @@ theorem PrinciplesSpec.validReads (spec : PrinciplesSpec run) (assumptions : Ass
   | succ n ih =>
     refine (spec.next_or_stutters n).elim (fun step => ?_) (· ▸ ih)
     obtain ⟨a, T, D, past⟩ := ih
-    obtain ⟨i, a', J⟩ := T.next assumptions step
-    have begun : ∀ l, l ∈ LeaderStates (run n) → Begun (run n) a l.term l.readRound := by
+    obtain ⟨acknowledged, T, i, a', J⟩ := T.next assumptions step
+    replace D := D.with_acknowledged acknowledged
+    have begun : ∀ l, l ∈ LeaderStates (run n) →
+        Begun (run n) { a with acknowledged } l.term l.readRound := by
       rintro l (old | ⟨_, ⟨_, role⟩, rfl⟩)
-      · exact past l old
+      · exact { past l old with }
       · exact T.refines.begun role
-    have S : RespectsReads a (run n) (run (n + 1)) := step.Next_Deviate.elim (D.next T.refines)
+    have S : RespectsReads _ (run n) (run (n + 1)) := step.Next_Deviate.elim (D.next T.refines)
       fun h => ⟨fun j => .inl (.deviate j h), MaySendRound.deviate begun h⟩
     exact ⟨a', T.step J step, D.step T.refines T.records J step.Record S,
       fun l known => (begun l (step.pastLeaders' ▸ known)).step T.refines J S⟩

@@ -1,19 +1,25 @@
 import Principles.Commits
 import Principles.Logs
-import Principles.Messages
 import Principles.Roles
+import Principles.Writes
 /-! # The induction over a behavior of Raft with the principles -/
 open Tla Classical
 namespace Raft
 variable [Sorts] [Constants] {s s' : State} {a : Rules.State} {run : Nat → State}
 
+private theorem Tracks.explained (T : Tracks s a) (J : Justified a s s') : Explained a s s' :=
+  ⟨a.acknowledged, T, J⟩
+
 /-- Every principle is justified. One without a lemma would remain as an unsolved goal. -/
-private theorem Tracks.deviate (T : Tracks s a) : Deviate s s' → Justified a s s' := by
+private theorem Tracks.deviate (T : Tracks s a) : Deviate s s' → Explained a s s' := by
   simp only [Deviate, or_imp, forSome_iff, forall_exists_index, and_imp]
   and_intros
   all_goals
     intros
     rename_i action
+    first
+      | with_reducible exact T.acknowledgeLate ‹_› ‹_› ‹_› action
+      | refine T.explained ?_
   all_goals try with_reducible first
     | exact T.sendEntries ‹_› action
     | exact T.sendSnapshot ‹_› action
@@ -33,18 +39,23 @@ private theorem Tracks.deviate (T : Tracks s a) : Deviate s s' → Justified a s
     | exact T.copyEntries ‹_› action
     | exact T.discardConflicting ‹_› action
     | exact T.snapshotAt action
+    | exact T.completePartOfWrite action
 
 theorem Tracks.next (T : Tracks s a) (assumptions : Assumptions)
-    (step : PrinciplesNext s s') : Justified a s s' :=
-  step.Next_Deviate.elim (T.refines.next assumptions) T.deviate
+    (step : PrinciplesNext s s') : Explained a s s' :=
+  step.Next_Deviate.elim (T.explained <| T.refines.next assumptions ·) T.deviate
 
 theorem Tracks.init (h : PrinciplesInit s) : Tracks s emptyHistory :=
-  ⟨.init h.SafetyInit.Init, .init h.SafetyInit, by simp [h.pastLeaders]⟩
+  have R : Refines s emptyHistory := .init h.SafetyInit.Init
+  have H : Records s emptyHistory := .init h.SafetyInit
+  ⟨R, H, by simp [h.pastLeaders], H.awaits R (.none R.invariant (by simp [HadIn, h.pastFollowers]))⟩
 
 theorem Tracks.step {i a'} (T : Tracks s a) (J : Justifies i a a' s s') (h : PrinciplesNext s s') :
     Tracks s' a' :=
-  ⟨T.refines.step J, T.records.step T.refines J h.Record,
-    fun _ past => (T.leader (h.pastLeaders' ▸ past)).advance J.advances⟩
+  have H := T.records.step T.refines J h.Record
+  ⟨T.refines.step J, H, fun _ past => (T.leader (h.pastLeaders' ▸ past)).advance J.advances,
+    H.awaits (T.refines.step J)
+      (h.pastFollowers' ▸ T.followers.advance T.refines.invariant T.retains J.advances)⟩
 
 theorem PrinciplesSpec.next_or_stutters (spec : PrinciplesSpec run) (n) :
     PrinciplesNext (run n) (run (n + 1)) ∨ run (n + 1) = run n := by
@@ -61,7 +72,7 @@ theorem PrinciplesSpec.tracks (spec : PrinciplesSpec run) (assumptions : Assumpt
   | succ n ih =>
     rcases spec.next_or_stutters n with step | same
     · obtain ⟨a, T⟩ := ih
-      obtain ⟨i, a', J⟩ := T.next assumptions step
+      obtain ⟨_, T, i, a', J⟩ := T.next assumptions step
       exact ⟨a', T.step J step⟩
     · exact same ▸ ih
 
@@ -70,6 +81,6 @@ theorem PrinciplesSpec.leaderAppendOnly (spec : PrinciplesSpec run) (assumptions
   refine fun n => (spec.2 n).imp (fun step i _ ⟨⟨before, after⟩, sameTerm⟩ => ?_)
     (by simp +contextual only [and_self, implies_true])
   obtain ⟨a, T⟩ := spec.tracks assumptions n
-  obtain ⟨j, a', J⟩ := T.next assumptions step
+  obtain ⟨_, T, j, a', J⟩ := T.next assumptions step
   have kept := T.refines.leaderKeepsLog J before after sameTerm
   exact ⟨kept.length_le, (subSeq_take kept.length_le).trans (take_of_prefix kept)⟩

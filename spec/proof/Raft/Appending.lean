@@ -24,7 +24,8 @@ def ServerState.elected (v : ServerState) (i : Node) : ServerState :=
 
 /-- Server `i` can reach state `v` with moves that commit nothing. -/
 def ReachesWithoutCommit (a : Rules.State) (i : Node) (v : ServerState) : Prop :=
-  ∃ a', Advances i a a' ∧ ValidServer a' i v ∧ a'.leaderCommit = a.leaderCommit
+  ∃ a', Advances i a a' ∧ ValidServer a' i v ∧ a'.leaderCommit = a.leaderCommit ∧
+    a'.votes = a.votes
 
 /-- Every change of the configuration in `x` has an index of at most `n`. -/
 def AllChangesWithin (x : Log) (n : Nat) : Prop :=
@@ -74,7 +75,7 @@ theorem ValidServer.appendEntry (V : ValidServer a i v) (I : Rules.Invariant a)
     rw [update, if_pos rfl]
     exact earlierChangesWithin_append old fun change p within ends =>
       Nat.le_trans (may.applied change late p within ends) le
-  refine ⟨_, A, ?_, rfl⟩
+  refine ⟨_, A, ?_, rfl, rfl⟩
   exact {
     currentTerm := V.currentTerm
     notVoted := V.notVoted
@@ -139,7 +140,7 @@ theorem ValidServer.elected {K} (V : ValidServer a i v) (I : Rules.Invariant a)
   have A := Advances.becomeLeader I (Nat.zero_lt_of_lt older) fresh (by rw [ownVote]; rfl) older
     uses quorum fun j member => (V.votesGranted role j member).imp_right
       (·.resolve_right fun ⟨l, lost, _⟩ => notLost ⟨l, lost⟩)
-  refine ⟨_, A, ?_, rfl⟩
+  refine ⟨_, A, ?_, rfl, rfl⟩
   exact {
     currentTerm := V.currentTerm
     notVoted := V.notVoted
@@ -170,7 +171,7 @@ theorem ReachesWithoutCommit.justified (reaches : ReachesWithoutCommit a i v)
     (messages : s'.messages = s.messages) (snapshot : s'.snapshot = s.snapshot)
     (server : s'.server i = v) (others : ∀ j, j ≠ i → s'.server j = s.server j) :
     Justified a s s' := by
-  obtain ⟨a', A, V, commits⟩ := reaches
+  obtain ⟨a', A, V, commits, _⟩ := reaches
   exact ⟨i, a', A, others, server ▸ V, fun _ sent => .inl (messages ▸ sent),
     by rw [snapshot]; exact Nat.le_refl _,
     fun t => .inl (congrFun commits t), fun t => .inl (congrFun commits t)⟩
@@ -194,11 +195,12 @@ theorem becomeLeader (R : Refines s a) (h : BecomeLeader s s' i) : Justified a s
   have others (j) (other : j ≠ i) : s'.server j = s.server j := by
     simp_step h [h.WriteLog.stored_at, other]
   by_cases noOp : LeaderNoOp
-  · obtain ⟨a', first, V, firstCommits⟩ := elected
-    obtain ⟨a'', second, V', secondCommits⟩ := V.appendEntry first.invariant
+  · obtain ⟨a', first, V, firstCommits, firstVotes⟩ := elected
+    obtain ⟨a'', second, V', secondCommits, secondVotes⟩ := V.appendEntry first.invariant
       (entry := { term := s.currentTerm i, value? := some nil }) (.of_no_configuration rfl rfl rfl)
-    refine ReachesWithoutCommit.justified ⟨a'', first.trans second, V',
-      secondCommits.trans firstCommits⟩ h.messages' h.snapshot' ?_ others
+    refine ReachesWithoutCommit.justified ⟨a'', first.trans second (.inr secondVotes), V',
+      secondCommits.trans firstCommits, secondVotes.trans firstVotes⟩
+      h.messages' h.snapshot' ?_ others
     simp_step h [h.WriteLog.stored_at, ServerState.elected, ServerState.appendEntry, append, noOp]
   · refine elected.justified h.messages' h.snapshot' ?_ others
     simp_step h [h.WriteLog.stored_at, ServerState.elected, noOp]

@@ -175,7 +175,7 @@ private theorem accept (matched : LogMatches s m i) (log : s'.log i = LogAfter s
   have le : Acknowledged s s' i y.length ≤ y.length := by
     unfold Acknowledged
     split <;> simp [Nat.min_le_left]
-  obtain ⟨a₂, A₂, commits₂, _, acked, V₂⟩ := V₁.acknowledge_durable
+  obtain ⟨a₂, A₂, commits₂, _, votes, acked, V₂⟩ := V₁.acknowledge_durable
     (p := y.take (Acknowledged s s' i y.length)) A₁.invariant
     (F.hasLeader.imp fun _ => A₁.leaders _) ((List.take_prefix _ _).trans stores)
     ((List.take_prefix _ _).trans (isLeaders.trans (A₁.leaderLog _))) fun async x mem => by
@@ -183,7 +183,7 @@ private theorem accept (matched : LogMatches s m i) (log : s'.log i = LogAfter s
       refine durable_prefix (s := s) async mem ?_
       simp [Acknowledged, async, log, merged, Nat.min_le_right]
   rw [length_take le] at acked
-  exact ⟨a₂, A₁.trans A₂, commits₂.trans commits₁, acked, V₂⟩
+  exact ⟨a₂, A₁.trans A₂ (.inr votes), commits₂.trans commits₁, acked, V₂⟩
 
 end Follows
 

@@ -189,9 +189,9 @@ theorem acknowledge_durable {p} (I : Rules.Invariant a) (hasLeader : a.HasLeader
     (durable : AsynchronousStorage → ∀ x, x ∈ v.stored →
       p <+: (a.log i).take v.snapshot.lastIncludedIndex ++ x) :
     ∃ a', Advances i a a' ∧ a'.leaderCommit = a.leaderCommit ∧ a'.log = a.log ∧
-      p.length ≤ a'.acknowledged v.currentTerm i ∧ ValidServer a' i v := by
+      a'.votes = a.votes ∧ p.length ≤ a'.acknowledged v.currentTerm i ∧ ValidServer a' i v := by
   have A := Advances.acknowledge I hasLeader V.currentTerm stores isLeaders
-  refine ⟨_, A, rfl, rfl, by simp [update, Nat.le_max_right], V.extend_history A ?_⟩
+  refine ⟨_, A, rfl, rfl, rfl, by simp [update, Nat.le_max_right], V.extend_history A ?_⟩
   intro async x mem t q ⟨inLog, acked⟩ ownTerm
   by_cases old : q.length ≤ a.acknowledged t i
   · exact ((V.stored async).2 x mem).keepsAcked t q ⟨inLog, old⟩ ownTerm
