@@ -26,10 +26,11 @@ import {
   type ServerFacts,
   termFacts,
 } from './MonitorState.ts'
+import { learnedCommit, pendingThrough } from './PendingWrites.ts'
 import { allStepsRead } from './Quorums.ts'
 import type { SafetyRule } from './Rules.ts'
 import { logGapOf, snapshotOf } from './ServerLog.ts'
-import { atLeast } from './Unknown.ts'
+import { atLeast, knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
 
 const ACKNOWLEDGMENT_RULES: readonly SafetyRule[] = [
@@ -38,7 +39,7 @@ const ACKNOWLEDGMENT_RULES: readonly SafetyRule[] = [
   'AcknowledgedEntriesKept',
 ]
 
-/** Returns false if `server` cannot have stored these entries during the term of their leader. */
+/** Returns false if `server` cannot have had these entries in the term of their leader, and have stored them. */
 export const mayHaveAcknowledged = (
   { logs }: MonitorState,
   { may }: ServerFacts,
@@ -52,7 +53,7 @@ export const requireKept = (server: ServerFacts, entries: LogPrefix): void => {
   if ((server.acknowledged?.index ?? 0) < entries.index) server.acknowledged = entries
 }
 
-/** Returns whether `server` stored these entries at some time during the term of their leader. */
+/** Returns whether `server` had these entries in the term of their leader, and has stored them. */
 const hasStored = (monitor: MonitorState, server: ServerFacts, entries: LogPrefix): RuleResult =>
   mayHaveAcknowledged(monitor, server, entries) &&
   (boundOf(server.may.stored, entries.term) < Infinity || 'replica')
@@ -230,22 +231,15 @@ const gapIn = (m: LoggedMessage): CoverageGap => {
   return acknowledgedIndex(m) === 0 ? 'matchIndex' : 'ancestry'
 }
 
-const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMessage): void => {
-  const entries = acknowledgedBy(monitor, step, m)
-  if (entries === undefined) return recordGap(monitor.findings, ACKNOWLEDGMENT_RULES, gapIn(m))
+/** Checks that the entries that `m` acknowledges are on disk, and records that the server must keep them. */
+const checkDurable = (
+  monitor: MonitorState,
+  step: MonitoredStep,
+  m: LoggedMessage,
+  entries: LogPrefix,
+): void => {
   const { server, at } = step
   const { term, index } = entries
-  // A response from a past term is correct if the server had the entries during that term.
-  const isLate = term < server.minTerm
-  const { holds, witness } = isLate
-    ? { holds: hasStored(monitor, server, entries), witness: [server.minTermAt] }
-    : contains(monitor, server, entries)
-  check(monitor.findings, 'AcknowledgedEntriesHeld', holds, () => [
-    `${server.id} acknowledged the log of the leader of term ${term} through index ${index}, but it did not have those entries.`,
-    ...witness,
-    at,
-  ])
-  if (isLate || holds === false) return
   // A server may confirm a snapshot without storing it if it knows the entries to be committed.
   if (
     m.type === 'InstallSnapshotResponse' &&
@@ -253,6 +247,8 @@ const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMess
   )
     return
   const { durableIndex } = step.state
+  // The same goes for entries that it is still writing, because a quorum has already stored them.
+  if (knownLess(durableIndex, index) && index <= learnedCommit(step)) return
   check(
     monitor.findings,
     'AcknowledgedEntriesDurable',
@@ -268,6 +264,30 @@ const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMess
   }
   if (server.maxLeaderTerm <= term || server.maxLeaderTerm === Infinity)
     requireKept(server, entries)
+}
+
+const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMessage): void => {
+  const entries = acknowledgedBy(monitor, step, m)
+  if (entries === undefined) return recordGap(monitor.findings, ACKNOWLEDGMENT_RULES, gapIn(m))
+  const { server, at } = step
+  const { term, index } = entries
+  // A response from a past term is correct if the server had the entries in that term, and has written them.
+  const isLate = term < server.minTerm
+  const isWriting =
+    isLate && boundOf(server.may.stored, term) < index && index <= pendingThrough(server, term)
+  const { holds, witness } = isLate
+    ? { holds: isWriting || hasStored(monitor, server, entries), witness: [server.minTermAt] }
+    : contains(monitor, server, entries)
+  check(monitor.findings, 'AcknowledgedEntriesHeld', holds, () => [
+    `${server.id} acknowledged the log of the leader of term ${term} through index ${index}, but it did not have those entries.`,
+    ...witness,
+    at,
+  ])
+  if (holds === false) return
+  // If a later leader has replaced the entries, or has brought them back, durableIndex does not describe them.
+  if (isLate && !isWriting && Math.max(server.maxLeaderTerm, server.unsavedLeaderTerm) > term)
+    return
+  checkDurable(monitor, step, m, entries)
 }
 
 /** Checks that a server still has the entries that it acknowledged, or counted for a commit as leader. */

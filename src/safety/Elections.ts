@@ -28,6 +28,7 @@ import {
 import { allStepsRead, type Assumptions, checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { logGapOf } from './ServerLog.ts'
 import type { SafetyRule } from './Rules.ts'
+import { mayBeAddingSecondVoter } from './SoleVoter.ts'
 import { knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
 
@@ -162,12 +163,20 @@ export const recordLeader = (monitor: MonitorState, leader: ServerFacts, fact: L
   const log = length === undefined ? undefined : { index: length, length }
   // A later step may show voters that the leader adopted after the election.
   const wins = step?.before.role === 'Candidate' && step.before.currentTerm === term
+  const configurations = possibleConfigurations(monitor, term, log, wins ? step : undefined)
+  const mayWinAlone = mayBeAddingSecondVoter(
+    monitor,
+    leader,
+    { term, length },
+    configurations ?? [],
+  )
   checkQuorum(monitor, {
     rule: 'ElectionQuorum',
     key: `election in ${term}`,
     term,
     at,
-    configurations: possibleConfigurations(monitor, term, log, wins ? step : undefined),
+    configurations,
+    exemption: mayWinAlone ? () => 'quorum' : undefined,
     mayHaveActed: (voter) =>
       facts.votes.has(voter.id)
         ? hasVoted(facts, voter.id, id)

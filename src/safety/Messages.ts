@@ -164,6 +164,13 @@ const recordContents = (monitor: MonitorState, step: MonitoredStep, fact: Messag
     termFacts(monitor, term).countedVotes.set(sender.id, step.server.id)
 }
 
+/** Returns false for an acknowledgment of committed entries that its sender may not have written, and so may lose. */
+const provesStored = (monitor: MonitorState, sender: ServerFacts, m: LoggedMessage): boolean => {
+  const index = acknowledgedIndex(m)
+  const mayBeWriting = usesAsynchronousStorage(monitor) && index > (sender.state.durableIndex ?? 0)
+  return m.type === 'AppendEntriesResponse' && !(mayBeWriting && index <= sender.justifiedCommit)
+}
+
 const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: MessageFact) => {
   const index = acknowledgedIndex(m)
   if (sender === undefined || (index === 0 && !grantsVote(m))) return
@@ -185,7 +192,7 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
   // out.
   const isCurrent =
     monitor.order !== 'per-server' && leaderTerm <= term && sender.diskLostInTerm < term
-  if (confirmed !== undefined && isCurrent && m.type === 'AppendEntriesResponse')
+  if (confirmed !== undefined && isCurrent && provesStored(monitor, sender, m))
     requireKept(sender, { term, index, at: assuming(confirmed, ['causal']) })
 }
 

@@ -13,6 +13,7 @@ import {
   mayReceiveEntries,
 } from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
+import { learnedCommit, trackPendingWrites } from './PendingWrites.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 import { endUnboundedAt, markUnbounded, raise, type StepTerm } from './UpperBounds.ts'
 
@@ -26,10 +27,10 @@ const recordVote = (step: MonitoredStep, received: StepTerm): void => {
 /** Returns an upper bound on how many entries of the leader of `term` the server has on disk. */
 const mayHaveStored = ({ logs }: MonitorState, step: MonitoredStep, term: number | undefined) => {
   const { server, state } = step
-  // A snapshot contains only committed entries, so a server may confirm it before it is on disk.
+  // A server may confirm committed entries, such as those of a snapshot, before they are on disk.
   const durable = mayHandle(step, 'InstallSnapshotRequest') ? undefined : state.durableIndex
   const matching = term === undefined ? Infinity : commonPrefix(logs, server.logOwner, term).most
-  return Math.min(server.maxLogLength, durable ?? Infinity, matching)
+  return Math.min(server.maxLogLength, Math.max(durable ?? Infinity, learnedCommit(step)), matching)
 }
 
 /** Records the entries that the server may have stored while it was in `term`. */
@@ -108,6 +109,7 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   recordResponses(step, received)
   if (monitor.header.logMayLoseTail === true) recordSentRequests(step)
   recordStored(monitor, step, step)
+  trackPendingWrites(monitor, step)
   raise(server.may.committed, step, step.state.commitIndex ?? Infinity)
   server.unsavedLeaderTerm = Math.max(server.unsavedLeaderTerm, interruptedLeaderTerm(step))
   // A lost step may have written the entries of any leader so far, but not that leader's term.

@@ -205,7 +205,7 @@ const REPLICATION = {
   },
   AcknowledgedEntriesDurable: (step, { world, own }) =>
     world.has('AsynchronousStorage') &&
-    acknowledgedIn(step) > step.server.durableIndex &&
+    acknowledgedIn(step) > Math.max(step.server.durableIndex, step.server.commitIndex) &&
     acknowledgedIn(step) <= step.server.log.length &&
     own.logged.get(acknowledgedIn(step)),
   AcknowledgedEntriesKept: ({ server, before }, { own }) =>

@@ -91,13 +91,13 @@ test('VoteInEarlierTerm violates ElectionQuorum in the monitor only if messages 
   t.deepEqual(reportedRules({ header, lines }), ['ElectionQuorum'])
 })
 
-test('LeaderLowersCommitIndex violates OneChangeAtATime in the monitor only if the change is not logged', async (t) => {
+test('LeaderLowersCommitIndex passes the monitor, even if the line of the change is lost', async (t) => {
   const { isComplete, trace } = await play('LeaderLowersCommitIndex', CHANGES)
   t.true(isComplete)
   t.deepEqual(reportedRules(trace), [])
   const lines = trace.lines.filter(({ action }) => action !== 'ChangeConfiguration')
   const header = { ...trace.header, mayLoseLines: true }
-  t.deepEqual(reportedRules({ header, lines }), ['OneChangeAtATime'])
+  t.deepEqual(reportedRules({ header, lines }), [])
 })
 
 /** The state of s2 at the end of OneCommit. */
@@ -124,7 +124,7 @@ const INVISIBLE_STEPS = {
   ],
   AcknowledgedEntriesDurable: (faulty) => [
     {
-      state: { ...FOLLOWER, durableIndex: faulty ? 0 : 1 },
+      state: { ...FOLLOWER, commitIndex: 0, durableIndex: faulty ? 0 : 1 },
       sent: [{ type: 'AppendEntriesResponse', dest: 's1', term: 1, success: true, matchIndex: 1 }],
     },
   ],
