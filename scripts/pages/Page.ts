@@ -88,7 +88,7 @@ const FIXED_BLOCKS = new Map<string, Block>([
 ])
 
 const blockOf = (line: string): Block | undefined => {
-  const [, principle] = /^<!-- deviations (\d) -->$/.exec(line) ?? []
+  const [, principle] = /^<!-- deviations (\d+) -->$/.exec(line) ?? []
   if (principle !== undefined) return { _tag: 'Deviations', principle: Number(principle) }
   const region = REGION.exec(line)
   if (region !== null)

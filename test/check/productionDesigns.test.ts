@@ -13,7 +13,7 @@ import {
   receive,
   type TraceLines,
 } from './principles/TraceLines.ts'
-import { checkedRunOf, failuresOf, findingsOf } from './TestTraces.ts'
+import { checkedRunOf, failuresOf } from './TestTraces.ts'
 
 const read = (name: string): string =>
   readFileSync(`test/check/cases/production-designs/${name}.ndjson`, 'utf8')
@@ -199,7 +199,6 @@ test('that write may not commit an entry that only the leader has', async (t) =>
 })
 
 const ACCEPTABLE = {
-  'limits/partial-sync': 'CompleteWrite.durableIndex-lower',
   'limits/handover-with-leases': 'TimeoutNowRequest.sent-unexpectedly',
 }
 
@@ -209,7 +208,11 @@ for (const [name, deviation] of Object.entries(ACCEPTABLE))
     t.like(await checkText(read(name), '--accept', deviation), { code: 0 })
   })
 
-test('an acknowledgment in an old term is outside the proof, and so is the commit that counts it', async (t) => {
+test('a sync of a part of a request passes', async (t) => {
+  t.like(await checkText(read('limits/partial-sync')), { code: 0 })
+})
+
+test('an acknowledgment in an old term passes, and so does the commit that counts it', async (t) => {
   const trace = edited('limits/late-ack', (lines) => {
     const message = lines.at(-1)?.sent?.[0]
     const state = {
@@ -220,13 +223,10 @@ test('an acknowledgment in an old term is outside the proof, and so is the commi
     } as const
     return [...lines, { server: 's1', message, sent: [], state }]
   })
-  t.deepEqual(findingsOf(await checkedRunOf(trace)).violations, [
-    'AcknowledgedEntriesHeld at 12',
-    'CommitQuorum at 13',
-  ])
+  t.like(await checkTrace(trace), { verdict: 'passed' })
 })
 
-test('that run passes if the write completes before the term changes', async (t) => {
+test('that run also passes if the write completes before the term changes', async (t) => {
   const trace = edited('limits/late-ack', (lines) => {
     const [election, write] = lines.slice(-2) as [TraceLine, TraceLine]
     return [

@@ -16,6 +16,8 @@ export interface TermRecord {
   readonly readRound: number
   /** The last index that the server acknowledged, or -1 if it accepted no request of the leader. */
   readonly acknowledged: number
+  /** The last index of any request that the server may have accepted, even if it is still writing it. */
+  readonly accepted: number
   /** The matchIndex that the leader certainly has for the server, if its responses omit that field. */
   readonly counted: number
   /** True if the server has accepted or rejected a request from the leader of the term. */
@@ -44,6 +46,10 @@ export interface TermRecord {
   readonly asCandidate: State | undefined
   /** The server's latest state as a follower in the term, if it was one. */
   readonly asFollower: State | undefined
+  /** True if the server has crashed since it was last a follower in the term. */
+  readonly hasCrashed: boolean
+  /** The last state before that crash in which the server may have sent messages without logging them. */
+  readonly senderBeforeCrash: State | undefined
 }
 
 interface ServerState {
@@ -59,6 +65,10 @@ export interface TermRecords {
   /** Returns the highest commitIndex that a server has had in any term. */
   readonly highestCommit: (server: Value) => number
   readonly recordState: (reached: ServerState, omitsSends: boolean) => void
+  /** Returns the server's latest state, in any term, after a line that does not log its sends. */
+  readonly latestUnloggedSender: (server: Value) => State | undefined
+  /** Call this before `recordState` for the line that restarts the server. */
+  readonly recordCrash: (server: Value) => void
   /** Records that a leader may have pipelined its whole log without the trace showing it. */
   readonly recordPipelined: (leader: ServerState) => void
   readonly recordHeartbeat: (leader: ServerState) => void
@@ -110,6 +120,7 @@ const EMPTY_RECORD: TermRecord = {
   lastApplied: 0,
   readRound: 0,
   acknowledged: -1,
+  accepted: 0,
   counted: 0,
   hasResponded: false,
   sendsHeartbeats: false,
@@ -124,12 +135,36 @@ const EMPTY_RECORD: TermRecord = {
   asLeader: undefined,
   asCandidate: undefined,
   asFollower: undefined,
+  hasCrashed: false,
+  senderBeforeCrash: undefined,
 }
 
-const valuesIn = ({ snapshots, unloggedSender, asCandidate, asFollower }: TermRecord) => [
-  ...snapshots,
-  ...[unloggedSender, asCandidate, asFollower].flatMap((state) => state ?? []),
-]
+const valuesIn = (record: TermRecord) => {
+  const { snapshots, unloggedSender, asCandidate, asFollower, senderBeforeCrash } = record
+  const states = [unloggedSender, asCandidate, asFollower, senderBeforeCrash]
+  return [...snapshots, ...states.flatMap((state) => state ?? [])]
+}
+
+const latestUnloggedSender = (records: ReadonlyMap<number, TermRecord>): State | undefined =>
+  [...records.values()].findLast(({ unloggedSender }) => unloggedSender)?.unloggedSender
+
+const recordCrash = (undo: UndoLog, records: ReadonlyMap<number, TermRecord>): void => {
+  const sender = latestUnloggedSender(records)
+  for (const record of records.values()) {
+    if (record.hasCrashed) continue
+    undo.assign(record, 'hasCrashed', true)
+    undo.assign(record, 'senderBeforeCrash', sender)
+  }
+}
+
+const recordRole = (undo: UndoLog, record: TermRecord, { state, view }: ServerState): void => {
+  const role = textOf(view.role)
+  if (role === 'Leader') undo.assign(record, 'asLeader', view)
+  if (role === 'Candidate') undo.assign(record, 'asCandidate', state)
+  if (role !== 'Follower') return
+  undo.assign(record, 'asFollower', state)
+  if (record.hasCrashed) undo.assign(record, 'hasCrashed', false)
+}
 
 /** Returns the last index of the snapshot that the server is receiving in its current term, or 0. */
 const partialSnapshotOf = (view: ServerView): number => {
@@ -164,6 +199,16 @@ const recordRejection = (
   else if (record.rejections.length > 0) undo.assign(record, 'rejections', [])
 }
 
+const recordAccepted = (
+  undo: UndoLog,
+  records: ReadonlyMap<number, TermRecord>,
+  { message: { term = 0, prevLogIndex, entries = [] } = {} }: TraceLine,
+): void => {
+  const record = records.get(term)
+  const last = prevLogIndex === undefined ? 0 : prevLogIndex + entries.length
+  if (record !== undefined && last > record.accepted) undo.assign(record, 'accepted', last)
+}
+
 export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
   const records = new Map<Value, ReadonlyMap<number, TermRecord>>(
     servers.map((server) => [server, new Map()]),
@@ -189,7 +234,10 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     get: (server, term) => records.get(server)?.get(term),
     of,
     highestCommit,
-    recordState: ({ server, state, view }, omitsSends) => {
+    latestUnloggedSender: (server) => latestUnloggedSender(of(server)),
+    recordCrash: (server) => recordCrash(undo, of(server)),
+    recordState: (reached, omitsSends) => {
+      const { server, state, view } = reached
       const record = recordOf(server, view.currentTerm)
       raise(record, 'commitIndex', view.commitIndex)
       raise(record, 'lastApplied', view.lastApplied)
@@ -198,9 +246,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       if (record.lastIndex !== lastIndex(view)) undo.assign(record, 'lastIndex', lastIndex(view))
       if (omitsSends) undo.assign(record, 'unloggedSender', state)
       if (omitsSends) raise(record, 'lastSendableIndex', lastIndex(view))
-      if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
-      if (textOf(view.role) === 'Candidate') undo.assign(record, 'asCandidate', state)
-      if (textOf(view.role) === 'Follower') undo.assign(record, 'asFollower', state)
+      recordRole(undo, record, reached)
       raise(record, 'partialSnapshot', partialSnapshotOf(view))
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
@@ -225,6 +271,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     recordResponse: (server, line, mustReject) => {
       forgetPartialSnapshot(undo, of(server), line)
       recordRejection(undo, of(server), line, mustReject)
+      if (!mustReject) recordAccepted(undo, of(server), line)
     },
     recordSend: (message, handledTerm = Infinity) => {
       const acknowledged = acknowledgedBy(message)

@@ -15,6 +15,7 @@ import { JOINT_CASES } from './JointCases.ts'
 import { PROGRESS_CASES } from './ProgressCases.ts'
 import { REPLICATION_CASES } from './ReplicationCases.ts'
 import { REQUEST_CASES } from './RequestCases.ts'
+import { WRITE_CASES } from './WriteCases.ts'
 
 const BEHAVIORS: Readonly<Record<string, Behavior>> = {
   ...ELECTION_CASES,
@@ -25,6 +26,7 @@ const BEHAVIORS: Readonly<Record<string, Behavior>> = {
   ...REPLICATION_CASES,
   ...COMMIT_CASES,
   ...PROGRESS_CASES,
+  ...WRITE_CASES,
 }
 
 const specFor = createSpecCache(await raftSpecification())

@@ -1,0 +1,69 @@
+/** Principles 10 and 11: the ways in which asynchronous writes end, other than by CompleteWrite alone. */
+import { type FunctionValue, items, type SequenceValue } from '../../tla/Embedding.ts'
+import { field, numberAt, termAt } from '../observed/Records.ts'
+import { durableIndex, lastIncluded } from '../observed/ServerView.ts'
+import type { SafeDeviation } from './Deviations.ts'
+import { asArgument, type LeaderState, pastFollower } from './History.ts'
+import { type ActionOutcome, hasRole, type PartialStep, take } from './Step.ts'
+
+/** Returns true if a server with asynchronous storage acknowledges entries in a term that it has left. */
+export const isLateAcknowledgment = ({ context, view }: PartialStep, m: FunctionValue): boolean =>
+  context.options.AsynchronousStorage &&
+  field(m, 'success') === true &&
+  numberAt(m, 'term') < view.currentTerm
+
+/** Returns the name of a true response that the server may have held back until a write was complete. */
+export const nameOfHeldResponse = (step: PartialStep, m: FunctionValue): SafeDeviation | false => {
+  const { context, line, view } = step
+  if (!context.options.AsynchronousStorage || field(m, 'readRound') !== 0) return false
+  if (field(m, 'success') === false) return line.action === 'CompleteWrite' && 'request-rejected'
+  if (field(m, 'term') !== view.currentTerm) return 'acknowledged-late'
+  return !hasRole(step, 'Candidate') && 'acknowledged-differently'
+}
+
+/** Returns true if the leader's entry `n` is in a write in progress, but not yet on the server's disk. */
+const isBeingWritten = ({ view }: PartialStep, leader: LeaderState, n: number): boolean => {
+  const position = n - lastIncluded(view)
+  const hasEntry = (log: SequenceValue): boolean =>
+    position > 0 && position <= log.length && termAt(log, position) === termAt(leader.log, n)
+  return n <= leader.log.length && (items(view.stored) as SequenceValue[]).findIndex(hasEntry) > 0
+}
+
+/**
+ * Sends an acknowledgment to the leader of a term that the server has left. The principle also allows one
+ * for unwritten entries that a later leader lacks, but a server that sends it is safe only by luck.
+ */
+export const acknowledgeLate = (
+  step: PartialStep,
+  response: FunctionValue,
+  leader: LeaderState,
+): ActionOutcome | undefined => {
+  const { context, state } = step
+  if (isBeingWritten(step, leader, numberAt(response, 'matchIndex'))) return undefined
+  const past = pastFollower(step, leader.term)
+  const history = past && [
+    asArgument(context, leader),
+    asArgument(context, past.follower),
+    past.kept,
+  ]
+  return history && context.run('AcknowledgeLate', [response, ...history], state)
+}
+
+/** Returns the durableIndex that the line shows, or else the highest index that it acknowledges, or 0. */
+const shownDurableIndex = ({ line: { state, sent = [] } }: PartialStep): number =>
+  state?.durableIndex ?? sent.reduce((most, m) => Math.max(most, m.matchIndex ?? 0), 0)
+
+/**
+ * Completes only a part of the oldest write, if the whole would make more entries durable than the line shows.
+ *
+ * @param completed the step after the whole write
+ */
+export const completePartOfWrite = (
+  step: PartialStep,
+  completed: PartialStep,
+): PartialStep | undefined => {
+  const n = shownDurableIndex(step)
+  return durableIndex(step.view) < n && n < durableIndex(completed.view)
+    ? take(step, 'write-partly-completed', 'CompletePartOfWrite', step.server, n)
+    : undefined
+}
