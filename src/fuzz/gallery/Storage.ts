@@ -86,6 +86,32 @@ const requestWithNewEntry = async (c: GalleryCluster): Promise<AdapterEnvelope> 
 }
 
 /**
+ * Has s3 campaign and s2 receive its vote request, while both are writing an entry of s1. Returns the entry's index
+ * and term, and the position of the first message that they send after they have received the entry.
+ */
+const changeTermDuringWrites = async (c: GalleryCluster) => {
+  await bootstrap(c)
+  const index = await propose(c, 's1')
+  for (const follower of ['s2', 's3']) {
+    const request = await requestWithEntry(c, 's1', follower, index)
+    c.slow.add(follower)
+    await mustDeliver(c, request)
+    assumePendingWrite(c, follower)
+  }
+  const [term, position] = [termOf(c, 's1'), c.network.history().length]
+  await campaign(c, 's3', 's2')
+  await obtainVote(c, 's3', 's2')
+  return { index, term, position }
+}
+
+/** Returns the acknowledgments of entry `index` among the messages from `position` on. */
+const acknowledgmentsSince = (c: GalleryCluster, position: number, index: Index) =>
+  c.network
+    .history()
+    .slice(position)
+    .filter((envelope) => isSuccess(envelope) && messageField(envelope, 'matchIndex') >= index)
+
+/**
  * Has s2 deny s3, vote for s1 in the same term, and restart. Returns true if the vote is lost, as it is
  * on a server that saves its vote only along with a new term.
  */
@@ -278,6 +304,39 @@ export const storageBugs: readonly GalleryBug[] = [
     run: async (c) => {
       const request = await requestWithNewEntry(c)
       return (await acknowledgesUnwritten(c, request)) || acknowledgesUnwritten(c, request)
+    },
+  },
+  {
+    name: 'NewTermReleasesAcknowledgment',
+    catalogNumber: 22,
+    section: 'D 10.2',
+    seenIn: 'textbook',
+    symptom: 'a follower that changes its term acknowledges an entry that is still being written',
+    optionSets: [['AsynchronousStorage']],
+    maskedBy: ['AcknowledgedBeforeWritten'],
+    run: async (c) => {
+      const { index, position } = await changeTermDuringWrites(c)
+      return acknowledgmentsSince(c, position, index).some(
+        (envelope) => stateField(c, messageField(envelope, 'source'), 'durableIndex') < index,
+      )
+    },
+  },
+  {
+    name: 'AcknowledgmentGetsNewTerm',
+    catalogNumber: 22,
+    section: 'D 10.2',
+    seenIn: 'textbook',
+    symptom:
+      'a follower that changes its term during a write acknowledges the write in the new term',
+    optionSets: [['AsynchronousStorage']],
+    run: async (c) => {
+      const { index, term, position } = await changeTermDuringWrites(c)
+      for (const server of ['s2', 's3'])
+        while (stateField(c, server, 'durableIndex') < index)
+          await perform(c, server, 'CompleteWrite')
+      return acknowledgmentsSince(c, position, index).some(
+        (envelope) => messageField(envelope, 'term') > term,
+      )
     },
   },
   {
