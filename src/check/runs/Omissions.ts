@@ -112,6 +112,7 @@ export const omissionAt = (
     line,
     before,
     histories,
+    prefix: first.prefix,
     neverLogs,
     takes,
     guessesMembership,

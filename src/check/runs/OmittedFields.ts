@@ -2,7 +2,7 @@
 import deepEqual from 'deep-eql'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import { namesOf } from '../../trace/RaftTrace.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import type { CheckedLine } from '../Checker.ts'
 import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
@@ -15,6 +15,8 @@ import type { ServerHistory } from './ServerHistory.ts'
 export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
   /** A summary of each server's lines through this one. */
   readonly histories: ReadonlyMap<string, ServerHistory>
+  /** The lines through this one. A long prefix is cut off. */
+  readonly prefix: readonly TraceLine[]
   /** Returns true if no line of the run has the field, which is named as in the coverage report. */
   readonly neverLogs: (field: string) => boolean
   /** Returns true if the run takes the action, whether or not a line names it. */
@@ -123,6 +125,16 @@ const commitsOwnEntry = ({ line: { state, sent = [] }, before }: OmissionEvidenc
       termOfEntry(view, state?.commitIndex ?? 0) === view.currentTerm,
   )
 
+/** Returns true if the server has received several entries at once, and has yet to acknowledge its whole log. */
+const maySyncInParts = ({ line, prefix, before }: OmissionEvidence): boolean => {
+  const own = prefix.slice(0, -1).filter(({ server }) => server === line.server)
+  const acknowledged = own.flatMap(({ sent = [] }) => sent).findLast((m) => m.success)?.matchIndex
+  return (
+    own.some(({ message }) => (message?.entries?.length ?? 0) > 1) &&
+    before().some((view) => lastIndex(view) !== acknowledged)
+  )
+}
+
 const WRONG_REQUEST = [/^AppendEntriesRequest\.(?!term-)/]
 
 const WRONG_VOTE = [/^(campaigned|pre-vote|stepped-down)-without-cause$/, /^PreVoteResponse\./]
@@ -218,6 +230,12 @@ export const OMISSIONS: readonly Omission[] = [
       /^AppendEntriesRequest\.(sent-unexpectedly|entries-longer)$/,
       /^Restart\.durableIndex-lower$/,
     ],
+  },
+  {
+    // Only durableIndex shows that an earlier sync covered just a part of a write.
+    remedy: '"durableIndex" in "state"',
+    applies: (evidence) => evidence.neverLogs('state.durableIndex') && maySyncInParts(evidence),
+    causes: [/^CompleteWrite\.disabled-by-stored$/],
   },
   {
     remedy: '"commitIndex" in "state"',
