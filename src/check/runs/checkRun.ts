@@ -224,7 +224,7 @@ const noEventsIn = (
   return { file: name, ...noEvent, ...(isIdle && { isEmptyRun: true }) }
 }
 
-/** What every pass over a run's lines needs. */
+/** The settings that all passes over a run share. */
 interface RunSetup {
   readonly options: RunOptions
   readonly policy: CheckPolicy
