@@ -39,6 +39,6 @@ test('an action or variable is reported as missing if its step is removed', asyn
   t.deepEqual(missing, [
     ['commitIndex'],
     ['QuorumContactLapsed', 'StepDown', 'Restart'],
-    ['VoteForLeader', 'ResumeCampaign'],
+    ['VoteForLeader', 'ResumeCampaign', 'AcknowledgeLate'],
   ])
 })
