@@ -67,7 +67,7 @@ for (const [design, bug, name] of [
   ],
   ['SnapshotsOnDemand', 'SentSnapshotHasOldTerm', 'StateMachineSafety'],
   ['SnapshotsOnDemand', 'SentSnapshotHasOldConfiguration', 'SnapshotConfiguration'],
-  ['CatchUpBeforeJoint', 'CatchUpSkipsJoint', 'AppendEntriesRequest.sent-unexpectedly'],
+  ['CatchUpBeforeJoint', 'CatchUpSkipsJoint', 'entry-appended-without-cause'],
 ] as const)
   test.serial(`${bug} fails with ${name}`, async (t) => {
     t.like(await firstFinding(design, bug), { code: 1, name })
