@@ -71,6 +71,8 @@ export interface MergeOptions {
   readonly limits?: MergeLimits
   /** Called once all lines are checked. Resolves to true to read the logs again. */
   readonly waitForMore?: () => Promise<boolean>
+  /** Returns true to end the merge without checking the lines that it has read ahead. */
+  readonly isCanceled?: () => boolean
 }
 
 interface MergeState {
@@ -414,7 +416,7 @@ export const checkLogs = async (
     forgotten: false,
     furthest: undefined,
   }
-  for (let goesOn = true; goesOn;) {
+  for (let goesOn = true; goesOn && options.isCanceled?.() !== true;) {
     const next = (await advanceAll(run)) ?? tryBestCandidate(run)
     // A deadlock is not a deviation while a line is postponed, since postponing may have caused it.
     const result = next === 'stuck' && run.postponed.size === 0 ? await blame(run) : next

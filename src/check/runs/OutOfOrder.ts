@@ -94,8 +94,10 @@ const trialMerge = async (
     // because the blamed line counts as having sent its message.
     const isForced =
       fails && number > earliest && (divergence?.reasons[0]?._tag === 'Circle' || isUnsent())
-    isOver =
-      outcome !== undefined || remaining.size === 0 || isForced || failures >= MAX_TRIAL_FAILURES
+    // If a suspect fails in any order, the later ones are likely the same bug, and each can cost many backtracks.
+    const isConfirmed = fails && isSuspect
+    const givesUp = isForced || isConfirmed || failures >= MAX_TRIAL_FAILURES
+    isOver = outcome !== undefined || remaining.size === 0 || givesUp
   })
   const { files } = await splitByServer(run)
   const logs = files.map(({ server = '', source }) => ({ server, lines: scanLines(source) }))
@@ -104,6 +106,8 @@ const trialMerge = async (
       server,
       next: async () => (isOver ? undefined : ((await lines.next()).value ?? undefined)),
     })),
+    undefined,
+    () => isOver,
   )
   for (const { lines } of logs) await lines.return()
   return outcome

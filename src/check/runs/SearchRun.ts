@@ -65,6 +65,7 @@ export interface RunSearch {
   readonly merge: (
     logs: readonly ServerLog[],
     waitForMore?: () => Promise<boolean>,
+    isCanceled?: () => boolean,
   ) => Promise<void>
   readonly result: () => {
     readonly conformance: ConformanceResult
@@ -157,7 +158,7 @@ export const createRunSearch = (
     add: (line) => {
       if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(completed(line)))
     },
-    merge: (logs, waitForMore) =>
+    merge: (logs, waitForMore, isCanceled) =>
       checkLogs(checker, logs.map(forMerge), {
         onLine,
         accept: header.accept ?? [],
@@ -165,6 +166,7 @@ export const createRunSearch = (
         // Growing files are read again until they have every line that precedes a logged receive.
         mayEndEarly: header.complete?.includes('steps') || waitForMore ? [] : header.servers,
         ...(waitForMore && { waitForMore }),
+        ...(isCanceled && { isCanceled }),
       }),
     result: () => ({
       conformance: tally.result(),
