@@ -8,7 +8,7 @@ import {
   MAX_COMMAND_DEPTH,
   type StateMachine,
 } from '../raft/TypedMachine.ts'
-import { findNonJson, isPlain, type Members } from './JsonValues.ts'
+import { findNonJson, isPlain, isScalar, type Members } from './JsonValues.ts'
 import { runAtOnce } from './Steps.ts'
 
 /** The limit keeps one command from occupying a link for longer than a heartbeat. */
@@ -25,6 +25,7 @@ export const isMarked = (command: Command): boolean => command.endsWith(MARK)
 
 /** Returns true for an instance of a class that has only fields. A method or a getter could expose private data. */
 const hasOnlyFields = (object: Members): boolean => {
+  if (isPlain(object)) return false
   const prototype: unknown = Object.getPrototypeOf(object)
   return isPlain(prototype) && Reflect.ownKeys(prototype).every((key) => key === 'constructor')
 }
@@ -53,7 +54,7 @@ export const commandText = <S extends Json, C extends Json, R extends Json>(
     const parsed: unknown = JSON.parse(text)
     if (isDeeperThan(MAX_COMMAND_DEPTH, parsed))
       return E.left(`the command is nested more than ${MAX_COMMAND_DEPTH} levels deep`)
-    const { found } = runAtOnce(findNonJson({ command }, dataOf))
+    const found = isScalar(command) ? undefined : runAtOnce(findNonJson({ command }, dataOf)).found
     if (found !== undefined) return E.left(found)
     return is(parsed) ? E.right(text + MARK) : E.left(`the command's JSON encoding is not ${name}`)
   } catch (error) {

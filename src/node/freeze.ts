@@ -36,6 +36,10 @@ interface Walk {
 const isPrototype = (value: object): boolean =>
   typeof value.constructor === 'function' && value.constructor.prototype === value
 
+/** This is faster than `Object.is`, which matters in a wide object. */
+const isMinusZero = (value: unknown): boolean =>
+  typeof value === 'number' && value === 0 && 1 / value < 0
+
 const visitArray = (array: unknown[], old: unknown, depth: number, walk: Walk): number => {
   const olds: readonly unknown[] = Array.isArray(old) ? old : []
   let count = array.length
@@ -47,8 +51,9 @@ const visitArray = (array: unknown[], old: unknown, depth: number, walk: Walk): 
       walk.isSuspect = true
       return count + visitObject({ ...(array as object) }, old, depth, walk)
     }
-    if (Object.is(element, -0)) walk.losses++
-    if (Object.is(element, olds[at]) || isScalar(element)) continue
+    if (Object.is(element, olds[at])) continue
+    if (isMinusZero(element)) walk.losses++
+    if (isScalar(element)) continue
     // Inserting or removing a row moves all later rows by the same distance.
     const mayHaveMoved = Object.isFrozen(element) && searches++ < MAX_SEARCHES
     const position = mayHaveMoved ? Array.prototype.indexOf.call(olds, element) : -1
@@ -65,7 +70,7 @@ const visitObject = (object: Members, old: unknown, depth: number, walk: Walk): 
   for (const key of keys) {
     const member = object[key]
     if (isObject(member)) count += visit(member, olds?.[key], depth + 1, walk)
-    else if (member === undefined || Object.is(member, -0)) walk.losses++
+    else if (member === undefined || isMinusZero(member)) walk.losses++
     else if (!isScalar(member)) walk.isSuspect = true
   }
   return count
