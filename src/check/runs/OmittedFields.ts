@@ -9,6 +9,7 @@ import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
 import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
+import { isSafeDeviation, postponesChange } from '../principles/Deviations.ts'
 import { receivedBy } from '../search/Received.ts'
 import type { ServerHistory } from './ServerHistory.ts'
 
@@ -341,7 +342,7 @@ export const OMISSIONS: readonly Omission[] = [
     // A leader may replicate to a server outside its configuration while a change waits for it to catch up.
     remedy: 'each received "message"',
     applies: (evidence) =>
-      evidence.benign.includes('change-postponed') &&
+      evidence.benign.filter(isSafeDeviation).some(postponesChange) &&
       omitsMessages(evidence) &&
       evidence.neverLogs('sent.type'),
     causes: [/^AppendEntriesRequest\.never-sent$/],
