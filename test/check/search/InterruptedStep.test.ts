@@ -34,9 +34,25 @@ test('an interrupted step may or may not have written an entry that its line doe
     state: { currentTerm: 1 },
     sent: [],
   }
-  const withLength = async (lastLogIndex: number) =>
-    (await check(...ELECTED, crash, act('s1', 'Restart', { lastLogIndex })))?.conformance
-  t.deepEqual(await Promise.all([0, 1, 2].map(withLength)), ['conforms', 'conforms', 'deviates'])
+  const withLengths = (given: TraceHeader, lengths: readonly number[]) =>
+    Promise.all(
+      lengths.map(async (lastLogIndex) => {
+        const lines = [...ELECTED, crash, act('s1', 'Restart', { lastLogIndex })]
+        return (await checkedRunOf([given, ...lines])).conformance?.conformance
+      }),
+    )
+  t.deepEqual(await withLengths({ ...header, options: [] }, [0, 1, 2]), [
+    'conforms',
+    'conforms',
+    'deviates',
+  ])
+  // Without a list of options, one of two entries may be a no-op that no line shows.
+  t.deepEqual(await withLengths(header, [0, 1, 2, 3]), [
+    'conforms',
+    'conforms',
+    'inconclusive',
+    'deviates',
+  ])
 })
 
 const voteCutShort = (votedFor: string | null): TraceLine => ({
