@@ -55,6 +55,13 @@ test('the report names an option that the header rules out and that explains the
   t.regex(explanation, /Declaring AsynchronousStorage explains/)
 })
 
+test('the options that an inconclusive run suggests make it pass', async (t) => {
+  const { conformance } = await checkedRunOf([undeclared, ...unanswered])
+  const suggested = /"options":\[.*\]/.exec(conformance?.stop?.remedy ?? '')?.[0] ?? ''
+  const header = { ...undeclared, ...(JSON.parse(`{${suggested}}`) as object) }
+  t.is((await checkedRunOf([header, ...unanswered])).verdict, 'passed')
+})
+
 test('a run without options is inconclusive if it passes with one that no line shows', async (t) => {
   const { verdict, conformance } = await checkedRunOf([undeclared, ...unanswered])
   t.is(verdict, 'inconclusive')
