@@ -5,6 +5,9 @@
  * A failure alone is no evidence of that. A leader that commits too early looks correct once its follower's
  * later acknowledgment is moved up, so the order is given up only if a line receives a message that no earlier
  * line can have sent, and a trial merge of the servers' lines shows that a later one does.
+ *
+ * That line must show the send, or a follower that acknowledges before its write would look correct once the write
+ * is moved up. A send that is only assumed counts if the header declares no order, and no violation depends on it.
  */
 import type { SafetyResult, SafetyViolation } from '../../safety/SafetyResult.ts'
 import type { LineLocation, LineOrder } from '../../trace/RaftTrace.ts'
@@ -16,6 +19,7 @@ import type { RunFiles } from './PerServerRun.ts'
 import type { FeedOptions } from './runCheckers.ts'
 import type { RunSearch } from './SearchRun.ts'
 import { isGroupedByServer, splitByServer } from './SharedFile.ts'
+import { createShownSends, mayAwaitWrite } from './ShownSends.ts'
 import { scanLines } from './TraceSources.ts'
 
 export const LONG_PIPE =
@@ -71,15 +75,19 @@ type Suspects = ReadonlyMap<number, string>
 /**
  * Merges the servers' lines until one of the suspects matches, and returns that line. Returns 'unknown' if the
  * merge stops at a limit before that.
+ *
+ * @param onAssumed if given, takes the suspects whose send no later line shows, and the merge goes on after them
  */
 const trialMerge = async (
   run: RunFiles,
   suspects: Suspects,
   isTrouble: (checked: CheckedLine) => boolean,
   newSearch: SearchFactory,
+  onAssumed?: (checked: CheckedLine) => void,
 ): Promise<LineLocation | 'unknown' | undefined> => {
   let outcome: LineLocation | 'unknown' | undefined
   const remaining = new Set(suspects.keys())
+  const shown = createShownSends(run.header)
   let [failures, isOver] = [0, false]
   const search = await newSearch('per-server', (checked, isUnsent) => {
     const { line, number, divergence, stop } = checked
@@ -88,7 +96,9 @@ const trialMerge = async (
     const [earliest = Infinity] = remaining
     const fails = isTrouble(checked)
     if (fails) failures++
+    else if (isSuspect && onAssumed !== undefined && !shown.follow(checked)) onAssumed(checked)
     else if (isSuspect) outcome = { server: line.server, line: number }
+    shown.add(checked)
     if (stop !== undefined && stop.reason !== LOG_MAY_END_EARLY.reason) outcome = 'unknown'
     // A blocked merge blames one of the waiting lines and goes on. An earlier suspect may then match only
     // because the blamed line counts as having sent its message.
@@ -138,7 +148,12 @@ export const watchOrder = (
   let hasPaused = false
   let isGrouped: boolean | undefined
   let found: LineLocation | undefined
+  let assumed: LineLocation | undefined
 
+  const noteAssumed = ({ line, number }: CheckedLine): void => {
+    if (run.header.order === undefined && !mayAwaitWrite(run.header, line))
+      assumed ??= { server: line.server, line: number }
+  }
   const findEarlyLine = async (): Promise<LineLocation | undefined> => {
     const [[line, server] = []] = troubled
     if (line === undefined || server === undefined) return undefined
@@ -150,7 +165,8 @@ export const watchOrder = (
     if (suspects.size === 0) return undefined
     // In a growing file, the send may not have been written yet.
     await options.waitForMore?.()
-    const outcome = await trialMerge(run, suspects, isTrouble, newSearch)
+    const onAssumed = isGrouped ? undefined : noteAssumed
+    const outcome = await trialMerge(run, suspects, isTrouble, newSearch, onAssumed)
     if (outcome !== 'unknown') return outcome
     return isGrouped ? { server, line } : undefined
   }
@@ -196,7 +212,7 @@ export const watchOrder = (
     conclude: async (safety) => {
       if (options.safetyOnly) await searchEvidence(safety)
       await examine()
-      return found
+      return found ?? (safety.violations.some(reliesOnOrder) ? undefined : assumed)
     },
   }
 }

@@ -128,6 +128,32 @@ test('an early commit in an ordered file fails, although another order would all
   }
 })
 
+test('a later write or a repeated request does not excuse an early acknowledgment without sent', async (t) => {
+  const trace = STYLES['no sent']
+  const [request, counts] = trace.slice(5, 7) as [TraceLine, TraceLine]
+  const durable = (durableIndex: number) => ({ ...state('Follower', 1), durableIndex })
+  const writing = { ...request, state: durable(0) }
+  const written = { server: 'b', action: 'CompleteWrite', state: durable(1) }
+  const cases = [
+    [['AsynchronousStorage'], [writing, counts, written]],
+    [['AsynchronousStorage'], [writing, counts, written, { ...request, state: durable(1) }]],
+    [[], [{ ...request, state: state('Follower') }, counts, request]],
+  ] as const
+  for (const [options, lines] of cases)
+    for (const order of [{}, { order: 'real-time' }])
+      for (const safetyOnly of [false, true]) {
+        const header = { ...trace[0], ...order, options }
+        const run = await checkedRunOf([header, ...trace.slice(1, 5), ...lines], { safetyOnly })
+        t.deepEqual([run.verdict, run.reorderedAt], ['failed', undefined])
+      }
+})
+
+test('without sent, only the response to a logged request disproves a declared order', async (t) => {
+  const trace = declaring(STYLES['no sent'], { order: 'causal' })
+  t.is((await checkedRunOf(swapped(trace, 9))).verdict, 'passed')
+  t.is((await checkedRunOf(swapped(trace, 8))).verdict, 'failed')
+})
+
 test('a duplicate does not disprove a declared order', async (t) => {
   const trace = declaring(STYLES['no matchIndex'], { order: 'causal' })
   t.is((await checkedRunOf(swapped(trace, 9))).verdict, 'failed')
