@@ -248,7 +248,10 @@ const checkDurable = (
     return
   const { durableIndex } = step.state
   // The same goes for entries that it is still writing, because a quorum has already stored them.
-  if (knownLess(durableIndex, index) && index <= learnedCommit(step)) return
+  // A later leader's commit says nothing about the entries that it has replaced.
+  const kept = term < server.minTerm ? server.pendingWrites.get(term)?.kept : undefined
+  if (knownLess(durableIndex, index) && index <= Math.min(learnedCommit(step), kept ?? index))
+    return
   check(
     monitor.findings,
     'AcknowledgedEntriesDurable',

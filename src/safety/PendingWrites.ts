@@ -19,11 +19,12 @@ export const learnedCommit = ({ server, state, message, ledTerm }: MonitoredStep
 
 /**
  * Counts the part of an earlier term's write that may have completed. Once a later leader has replaced some of its
- * entries, durableIndex no longer describes those, so they may be written as soon as the others are.
+ * entries, durableIndex no longer describes those. They count as written after a step that may be CompleteWrite, or
+ * once an entry that replaced them is durable. Otherwise, replacing an entry would excuse acknowledging it unwritten.
  */
 const advanceWrite = (
   { logs }: MonitorState,
-  { server, state: { durableIndex = Infinity } }: MonitoredStep,
+  { server, actions, inputUnknown, state: { durableIndex = Infinity } }: MonitoredStep,
   term: number,
   write: PendingWrite,
 ): void => {
@@ -31,7 +32,8 @@ const advanceWrite = (
     const shared = commonPrefix(logs, server.logOwner, term).least
     write.kept = Math.min(write.kept, shared, server.logLength ?? 0)
   }
-  const isComplete = durableIndex >= write.kept
+  const mayComplete = inputUnknown || actions.includes('CompleteWrite')
+  const isComplete = durableIndex >= Math.min(write.index, write.kept + (mayComplete ? 0 : 1))
   raise(server.may.stored, { term, minTerm: term }, isComplete ? write.index : durableIndex)
   if (isComplete) server.pendingWrites.delete(term)
 }

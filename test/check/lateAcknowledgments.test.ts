@@ -123,7 +123,8 @@ test('a follower must not acknowledge an entry that it has lost in a crash and r
   t.deepEqual(await resultOf([...lines, acknowledge(holding(3, 1, 1))]), HELD)
 })
 
-test('a follower may acknowledge a completed write whose entry a later leader has replaced', async (t) => {
+/** Checks a run in which the leader of term 2 replaces the entry that s2 is writing. `ending` gets that line. */
+const replacedRun = (ending: (replaces: TraceLine) => TraceLines) => {
   // s3 needs the votes of s4 and s5, because s2 has the entry that s3 lacks.
   const requests = ['s4', 's5'].map((voter) => voteRequest('s3', voter, 2))
   const replacing = { ...append('s2', [0, 0], [entry(2)]), source: 's3', term: 2 }
@@ -132,21 +133,41 @@ test('a follower may acknowledge a completed write whose entry a later leader ha
     receive(vote(request, true)),
   ]
   const secondVote = voteRequest('s1', 's4', 1)
-  const run = await checkedRunOf([
+  return checkedRunOf([
     { ...HEADER, servers: ['s1', 's2', 's3', 's4', 's5'] },
     act('s1', 'Timeout', {}, [FIRST_REQUEST, secondVote]),
-    ...[FIRST_REQUEST, secondVote].flatMap(grant),
+    ...withEmptyVoter(1, [FIRST_REQUEST, secondVote].flatMap(grant)),
     ...WRITING.slice(ELECTED.length),
     act('s3', 'Timeout'),
     act('s3', 'Timeout', {}, requests),
     ...requests.flatMap(grant),
     propose('s3'),
     send(replacing),
-    receive(replacing, [], holding(2, 2, 0)),
+    ...ending(receive(replacing, [], holding(2, 2, 0))),
+  ])
+}
+
+test('a follower may acknowledge a completed write whose entry a later leader has replaced', async (t) => {
+  const run = await replacedRun((replaces) => [
+    replaces,
     acknowledge(holding(2, 2, 0)),
     receive(ACKNOWLEDGMENT, [], { ...LEADING, matchIndex: { s2: 1 } }),
   ])
   t.deepEqual([run.safety.violations, failuresOf(run)], [[], []])
+})
+
+test('replacing an entry must not release its acknowledgment before the write', async (t) => {
+  const sent = [ACKNOWLEDGMENT]
+  const endings = [
+    (replaces: TraceLine) => [{ ...replaces, sent }],
+    (replaces: TraceLine) => [replaces, act('s2', 'Timeout', holding(3, 2, 0), sent)],
+    (replaces: TraceLine) => [{ ...replaces, sent, state: { ...replaces.state, commitIndex: 1 } }],
+  ]
+  for (const ending of endings) {
+    const run = await replacedRun(ending)
+    t.true(run.safety.violations.some(({ rule }) => rule === 'AcknowledgedEntriesDurable'))
+    t.not(failuresOf(run).length, 0)
+  }
 })
 
 test('a second sync of one request is inconclusive unless durableIndex shows that the first was partial', async (t) => {

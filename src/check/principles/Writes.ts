@@ -1,10 +1,11 @@
 /** Principles 10 and 11: the ways in which asynchronous writes end, other than by CompleteWrite alone. */
 import { type FunctionValue, items, type SequenceValue } from '../../tla/Embedding.ts'
+import { namesOf } from '../../trace/RaftTrace.ts'
 import { field, numberAt, termAt } from '../observed/Records.ts'
-import { durableIndex, lastIncluded } from '../observed/ServerView.ts'
+import { durableIndex, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import type { SafeDeviation } from './Deviations.ts'
 import { asArgument, type LeaderState, pastFollower } from './History.ts'
-import { type ActionOutcome, hasRole, type PartialStep, take } from './Step.ts'
+import { type ActionOutcome, hasRole, type PartialStep, take, viewAtStart } from './Step.ts'
 
 /** Returns true if a server with asynchronous storage acknowledges entries in a term that it has left. */
 export const isLateAcknowledgment = ({ context, view }: PartialStep, m: FunctionValue): boolean =>
@@ -22,11 +23,21 @@ export const nameOfHeldResponse = (step: PartialStep, m: FunctionValue): SafeDev
 }
 
 /** Returns true if the leader's entry `n` is in a write in progress, but not yet on the server's disk. */
-const isBeingWritten = ({ view }: PartialStep, leader: LeaderState, n: number): boolean => {
+const isBeingWritten = (view: ServerView, leader: LeaderState, n: number): boolean => {
   const position = n - lastIncluded(view)
   const hasEntry = (log: SequenceValue): boolean =>
     position > 0 && position <= log.length && termAt(log, position) === termAt(leader.log, n)
   return n <= leader.log.length && (items(view.stored) as SequenceValue[]).findIndex(hasEntry) > 0
+}
+
+/**
+ * Returns true if a line names its step, and shows no sign that it wrote any entry after the first `kept`. The search
+ * can assume such a write at any time, because durableIndex does not describe entries that a later leader has replaced.
+ */
+const showsNoWrite = ({ line }: PartialStep, kept: number): boolean => {
+  const names = namesOf(line)
+  const isNamed = names.length > 0 || line.message !== undefined
+  return isNamed && !names.includes('CompleteWrite') && (line.state?.durableIndex ?? 0) <= kept
 }
 
 /**
@@ -38,15 +49,15 @@ export const acknowledgeLate = (
   response: FunctionValue,
   leader: LeaderState,
 ): ActionOutcome | undefined => {
-  const { context, state } = step
-  if (isBeingWritten(step, leader, numberAt(response, 'matchIndex'))) return undefined
-  const past = pastFollower(step, leader.term)
-  const history = past && [
-    asArgument(context, leader),
-    asArgument(context, past.follower),
-    past.kept,
-  ]
-  return history && context.run('AcknowledgeLate', [response, ...history], state)
+  const { context, state, view } = step
+  const n = numberAt(response, 'matchIndex')
+  const past = isBeingWritten(view, leader, n) ? undefined : pastFollower(step, leader.term)
+  if (past === undefined) return undefined
+  const { follower, kept } = past
+  if (n > kept && showsNoWrite(step, kept) && isBeingWritten(viewAtStart(step), leader, n))
+    return undefined
+  const history = [asArgument(context, leader), asArgument(context, follower), kept]
+  return context.run('AcknowledgeLate', [response, ...history], state)
 }
 
 /** Returns the durableIndex that the line shows, or else the highest index that it acknowledges, or 0. */
