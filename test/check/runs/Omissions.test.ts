@@ -65,7 +65,7 @@ test('the options that an inconclusive run suggests make it pass', async (t) => 
 test('a run without options is inconclusive if it passes with one that no line shows', async (t) => {
   const { verdict, conformance } = await checkedRunOf([undeclared, ...unanswered])
   t.is(verdict, 'inconclusive')
-  t.regex(conformance?.stop?.remedy ?? '', /"options" in the header, with AsynchronousStorage/)
+  t.regex(conformance?.stop?.remedy ?? '', /to the header, without AsynchronousStorage if/)
 })
 
 test('a run without options fails if a later line fails with the option too', async (t) => {
