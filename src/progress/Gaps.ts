@@ -71,9 +71,12 @@ export const fieldsFor = (
       if (leader.omittedFields.has('message.source')) return ['message.source']
       return run.logsResponses ? [] : ['each AppendEntriesResponse as message']
     })
-    .with('requests', 'joint', 'change', () =>
-      currentVoters(run, leader) ? [] : ['state.configuration'],
-    )
+    .with('requests', 'joint', 'change', () => [
+      ...(gap === 'change' && leader.reconfiguration.waiting.get(null)?.servers.length === 0
+        ? ['the args of each membership change']
+        : []),
+      ...(currentVoters(run, leader) ? [] : ['state.configuration']),
+    ])
     .with('matchIndex', () => [...leader.omittedFields])
     .with('nextIndex', () => {
       if (!hidesProbeOfMember(run, leader)) return ['sent requests']

@@ -27,8 +27,10 @@ export interface ChangeContext extends Members {
 /** A request that the leader has logged without appending its entry. */
 interface WaitingChange extends Wait {
   readonly action: string
-  /** The server that the request names, or the new voters of a joint change. */
+  /** The server that the request names, or the new voters of a joint change. Empty if the line omits `args`. */
   readonly servers: readonly ServerId[]
+  /** The first members that are known to precede the change. */
+  before: Members | undefined
   /** The requested voters to which the leader did not replicate before the request. */
   readonly newcomers: readonly ServerId[]
   /** True once the newcomers have taken so long that the leader may have given up on them. */
@@ -49,7 +51,9 @@ interface JointConfiguration {
 
 export interface Reconfiguration {
   joint: JointConfiguration | undefined
-  /** The waiting changes, by the server that they name. A joint change has the key `null`. */
+  /** The members after the leader's previous line, if they reflect its whole log. */
+  current: Members | undefined
+  /** The waiting changes, by the server that they name. The key is `null` for a joint change or an unknown server. */
   readonly waiting: Map<ServerId | null, WaitingChange>
   /** The servers that are known to have been members during this term. */
   readonly members: Set<ServerId>
@@ -59,6 +63,7 @@ export interface Reconfiguration {
 
 export const newReconfiguration = (): Reconfiguration => ({
   joint: undefined,
+  current: undefined,
   waiting: new Map(),
   members: new Set(),
   outsiders: new Map(),
@@ -85,12 +90,18 @@ export const recordVoters = (state: Reconfiguration, voters: VoterSets, index: I
     state.joint = { voters, index }
 }
 
+/** Returns the voters that remain once a joint configuration has ended. */
+const targetOf = ({ voters, newVoters }: VoterSets): readonly ServerId[] =>
+  newVoters.length > 0 ? newVoters : voters
+
+const sameServers = (a: readonly ServerId[], b: readonly ServerId[]): boolean =>
+  sameVoters({ voters: a, newVoters: [] }, { voters: b, newVoters: [] })
+
 /** Returns true if a configuration has the effect of a request, or omits the part that would show it. */
 const fulfills = ({ voters, learners }: Members, { action, servers }: WaitingChange): boolean => {
   if (voters === undefined) return false
-  const target = voters.newVoters.length > 0 ? voters.newVoters : voters.voters
-  if (action === 'ChangeConfiguration')
-    return sameVoters({ voters: target, newVoters: [] }, { voters: servers, newVoters: [] })
+  const target = targetOf(voters)
+  if (action === 'ChangeConfiguration') return sameServers(target, servers)
   const [id = ''] = servers
   const isAddition = action.startsWith('Add')
   if (action.endsWith('Server')) return target.includes(id) === isAddition
@@ -103,7 +114,7 @@ const fulfills = ({ voters, learners }: Members, { action, servers }: WaitingCha
  * @param followers the servers to which the leader replicated before the line
  */
 export const recordChangeRequest = (
-  { waiting }: Reconfiguration,
+  { waiting, current }: Reconfiguration,
   line: TraceLine,
   followers: ReadonlyMap<ServerId, unknown>,
   at: TraceLocation,
@@ -112,23 +123,37 @@ export const recordChangeRequest = (
   if (action === undefined) return
   const { j, newVoters } = line.args ?? {}
   const [key, servers] =
-    action === 'ChangeConfiguration' ? [null, newVoters] : [j, j === undefined ? j : [j]]
-  if (key === undefined || servers === undefined) return
+    action === 'ChangeConfiguration' || j === undefined ? [null, newVoters ?? []] : [j, [j]]
   const before = waiting.get(key)
   // A client that keeps repeating its request must not restart the count.
   if (before?.action === action && before.servers.join() === servers.join()) return
   const addsVoters = action === 'AddServer' || action === 'ChangeConfiguration'
   const newcomers = servers.filter((id) => addsVoters && id !== line.server && !followers.has(id))
   const change = { action, servers, newcomers, mayBeAborted: false, ready: undefined }
-  waiting.set(key, { ...newWait(at), ...change })
+  waiting.set(key, { ...newWait(at), ...change, before: current })
 }
 
 /** Returns true if a line that does not show the configuration may have appended the entry of a change. */
-const mayHaveAppended = (line: TraceLine, { isCurrent, hasAppended }: ChangeContext): boolean => {
-  if (isCurrent) return false
+const mayHaveAppended = (line: TraceLine, { hasAppended }: ChangeContext): boolean => {
   const names = namesOf(line)
   if (names.some((name) => CHANGE_ACTIONS.includes(name))) return hasAppended !== false
   return hasAppended === true && !names.some((name) => COMMAND_ACTIONS.includes(name))
+}
+
+/** Returns whether the members have changed since a request, or undefined if the trace does not show it. */
+const hasChanged = ({ action, before }: WaitingChange, now: Members | undefined) => {
+  if (before?.voters === undefined || now?.voters === undefined) return undefined
+  if (!sameServers(targetOf(before.voters), targetOf(now.voters))) return true
+  if (before.learners && now.learners) return !sameServers(before.learners, now.learners)
+  return action.endsWith('Learner') ? undefined : false
+}
+
+/** Returns true if a line may finish a change. Any change of the members may be the one that omits its `args`. */
+const mayFinish = (change: WaitingChange, line: TraceLine, context: ChangeContext): boolean => {
+  const { isCurrent } = context
+  return change.servers.length === 0
+    ? (hasChanged(change, isCurrent ? context : undefined) ?? mayHaveAppended(line, context))
+    : fulfills(context, change) || (!isCurrent && mayHaveAppended(line, context))
 }
 
 const recordWait = (change: WaitingChange, context: ChangeContext): void => {
@@ -151,7 +176,8 @@ const recordWait = (change: WaitingChange, context: ChangeContext): void => {
 
 const recordJoint = (state: Reconfiguration, line: TraceLine, context: ChangeContext): void => {
   const { voters, hasAppended, lastLogIndex: index, commitIndex, partner, at } = context
-  const { newVoters } = line.args ?? {}
+  const { newVoters = namesOf(line).includes('ChangeConfiguration') ? [] : undefined } =
+    line.args ?? {}
   if (voters !== undefined) recordVoters(state, voters, index)
   else if (hasAppended === true && newVoters !== undefined)
     state.joint = { voters: { voters: [], newVoters }, index, isInferred: true }
@@ -190,7 +216,12 @@ export const recordReconfiguration = (
 ): void => {
   recordJoint(state, line, context)
   recordOutsiders(state, context)
+  const { isCurrent, voters, learners } = context
+  state.current = isCurrent ? { voters, learners } : undefined
   for (const [key, change] of state.waiting)
-    if (fulfills(context, change) || mayHaveAppended(line, context)) state.waiting.delete(key)
-    else recordWait(change, context)
+    if (mayFinish(change, line, context)) state.waiting.delete(key)
+    else {
+      change.before ??= state.current
+      recordWait(change, context)
+    }
 }

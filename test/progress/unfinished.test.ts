@@ -176,3 +176,53 @@ test('the report names the servers and the first line of unfinished work', (t) =
   t.regex(reportOf(rounds(20, PAIR, ['s2', 's3'])), /s3 caught up at run:8/)
   t.regex(reportOf(rounds(20, { transferTarget: 's2' })), /transfer that began at run:5/)
 })
+
+const ARGS = 'the args of each membership change'
+
+test('a request without args is inconclusive while the members stay the same', (t) => {
+  for (const action of [
+    'AddServer',
+    'RemoveServer',
+    'AddLearner',
+    'ChangeConfiguration',
+  ] as const) {
+    const result = resultAfter([...rounds(1, PAIR), step({ action }, PAIR), ...rounds(20, PAIR)])
+    t.like(result, { ...inconclusive('change'), missingFields: [ARGS] }, action)
+    t.regex(showProgressResult('run', result).join(), /was requested at run:7/)
+  }
+  t.like(resultAfter([step({ action: 'AddServer' }), ...rounds(20)]), {
+    missingFields: [ARGS, 'state.configuration'],
+  })
+})
+
+test('a request without args ends when the members change, or may have changed', (t) => {
+  const request = (state?: ObservedState) => step({ action: 'AddServer' }, state)
+  const added = { ...TRIO, ...at(51) }
+  const learner = { configuration: { voters: ['s1', 's2'], learners: ['s3'] }, ...at(51) }
+  const after = (state: ObservedState) => rounds(20, state, ['s2', 's3'])
+  for (const [name, lines] of Object.entries({
+    'at once': [...rounds(1, PAIR), request(added), ...after(added)],
+    'with the first configuration': [request(added), ...after(added)],
+    'after a wait': [request(PAIR), ...rounds(20, PAIR), ...after(added)],
+    'after a retry': [request(PAIR), request(PAIR), request(added), ...after(added)],
+    'without configurations': [request(), ...exchange('s3'), ...after(at(51))],
+    'for a learner': [step({ action: 'AddLearner' }, PAIR), ...after(learner)],
+  }))
+    t.like(resultAfter(lines), PASSED, name)
+})
+
+test('a joint change without args or configurations lasts until the log grows', (t) => {
+  const lines = [step({ action: 'ChangeConfiguration' }, at(51)), ...rounds(20, at(51))]
+  t.like(resultAfter(lines), inconclusive('joint'))
+  t.like(resultAfter([...lines, ...rounds(1, at(52))]), PASSED)
+})
+
+test('the report on unfinished work gives a next step', (t) => {
+  for (const lines of [
+    rounds(20, JOINT, ['s2', 's3']),
+    [addS3(PAIR), ...rounds(20, PAIR)],
+    rounds(20, PAIR, ['s2', 's3']),
+    rounds(20, { transferTarget: 's2' }),
+  ])
+    t.regex(showProgressResult('run', resultAfter(lines)).join(), /record a (longer )?run/i)
+})
