@@ -37,7 +37,7 @@ import { failingLinesOf } from './RepeatedHeaders.ts'
 import { reviewFailure } from './reviewFailure.ts'
 import { type FeedOptions, runCheckers } from './runCheckers.ts'
 import { createRunSearch, type RunSearch, type SearchDetails } from './SearchRun.ts'
-import { splitByServer } from './SharedFile.ts'
+import { isGroupedByServer, splitByServer } from './SharedFile.ts'
 import { createTolerantMonitor } from './TolerantMonitor.ts'
 import { decodeSources, type InputProblem, scanLines } from './TraceSources.ts'
 
@@ -278,18 +278,33 @@ const examine = async (run: RunFiles, setup: RunSetup, order?: OrderWatch) => {
   )
 }
 
+/**
+ * Returns true if the order of a shared file would mislead the analysis of leadership, even if every line
+ * passes in that order. In a grouped file, each server but the last would seem to have gone silent.
+ */
+const hidesLeadership = async ({ header, files }: RunFiles, { collect }: RunOptions) =>
+  collect?.includes('leadership') === true &&
+  header.order === undefined &&
+  files.length === 1 &&
+  files[0].source.peek === undefined &&
+  (await isGroupedByServer(files[0].source))
+
+const NO_STATE_AT_LINE =
+  'the lines of different servers are out of order, so a line number does not identify a state of the cluster; omit --line'
+
 /** Examines a run as it is, and again as one file per server if its shared file is out of order. */
 const examineInOrder = async (run: RunFiles, setup: RunSetup) => {
   const { options } = setup
-  // The analysis of leadership needs the lines in the order of the file.
-  const mayReorder = run.files.length === 1 && options.collect?.includes('leadership') !== true
-  const order = mayReorder ? watchOrder(run, options, bareSearchOf(setup)) : undefined
+  const order = run.files.length === 1 ? watchOrder(run, options, bareSearchOf(setup)) : undefined
   const first = await examine(run, setup, order)
   const reorderedAt = E.isRight(first) ? await order?.conclude(first.right.safety) : undefined
-  if (E.isLeft(first) || reorderedAt === undefined) return first
+  if (E.isLeft(first) || !(reorderedAt ?? (await hidesLeadership(run, options)))) return first
   const [{ source }] = run.files
+  const at = { file: source.file, ...(reorderedAt && { line: reorderedAt.line }) }
   if (source.peek !== undefined && options.waitForMore === undefined)
-    return E.left<InputProblem>({ file: source.file, line: reorderedAt.line, message: LONG_PIPE })
+    return E.left<InputProblem>({ ...at, message: LONG_PIPE })
+  if (options.upTo !== undefined && options.collect?.includes('leadership') === true)
+    return E.left<InputProblem>({ ...at, message: NO_STATE_AT_LINE })
   const { tornLines, skipped, headers, safety } = first.right
   return pipe(
     await examine(await splitByServer(run), setup),
@@ -299,7 +314,7 @@ const examineInOrder = async (run: RunFiles, setup: RunSetup) => {
       tornLines,
       skipped,
       headers,
-      reorderedAt,
+      ...(reorderedAt && { reorderedAt }),
     })),
   )
 }

@@ -18,6 +18,13 @@ const split = (trace: string, order: readonly string[]) => {
   return Object.fromEntries(order.map((id, k) => [`${k}.ndjson`, textOf(id)]))
 }
 
+/** Returns one file that has the lines of each server in turn. */
+const grouped = (trace: string, order: readonly string[]) => {
+  const files = Object.values(split(trace, order))
+  const texts = files.map((text, k) => (k === 0 ? text : text.slice(text.indexOf('\n') + 1)))
+  return { 'run.ndjson': texts.join('') }
+}
+
 const read = (name: string): string => readFileSync(`test/progress/${name}.ndjson`, 'utf8')
 
 const CASES = [
@@ -29,14 +36,30 @@ const CASES = [
 ] as const
 
 for (const [name, exit, expected] of sweep(CASES, 2))
-  test(`${name} has exit code ${exit} as one file and as a file per server`, async (t) => {
+  test(`${name} has exit code ${exit} as one file, as a file per server and grouped by server`, async (t) => {
     const trace = read(name)
-    for (const files of [{ 'run.ndjson': trace }, ...ORDERS.map((order) => split(trace, order))]) {
+    const divided = ORDERS.flatMap((order) => [split(trace, order), grouped(trace, order)])
+    for (const files of [{ 'run.ndjson': trace }, ...divided]) {
       const { code, report } = await runProgress(files)
       t.is(code, exit, report)
       t.regex(report, expected)
     }
   })
+
+test('a receive that precedes its send neither fails the trace nor hides the leader', async (t) => {
+  const lines = read('idle').split('\n')
+  const k = lines.findIndex((line) => line.includes('"message"'))
+  const early = lines.toSpliced(k, 1).toSpliced(1, 0, lines[k] ?? '')
+  const { code, report } = await runProgress({ 'run.ndjson': early.join('\n') })
+  t.is(code, 0, report)
+  t.notRegex(report, /fails/)
+})
+
+test('a line number is refused for a file that is grouped by server', async (t) => {
+  await t.throwsAsync(runProgress(grouped(read('idle'), ['s3', 's2', 's1']), '--line=9'), {
+    message: /out of order, .* omit --line/,
+  })
+})
 
 test('followers that have stopped are down, and cannot win an election', async (t) => {
   const { report } = await runProgress(split(read('followers-dead'), ['s2', 's1', 's3']), '--json')
