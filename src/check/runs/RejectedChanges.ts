@@ -2,12 +2,20 @@
  * Reads a membership change that the application rejects as a command (docs/reference/trace-format.md).
  * A server learns of the rejection only when it applies the entry, so earlier lines show a configuration.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import { CHANGE_ACTIONS } from '../../progress/Reconfiguration.ts'
 import type { Index } from '../../raft/Scalars.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
-import { namesOf, type RejectedChange, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { Obstacle } from './Obstacles.ts'
 import { mapFiles, type RunFiles } from './PerServerRun.ts'
-import { scanLines } from './TraceSources.ts'
+import {
+  entriesIn,
+  type LoggedRejection,
+  matchRejections,
+  requestsChange,
+} from './RejectedEntries.ts'
+import { type InputProblem, scanLines } from './TraceSources.ts'
 
 const COMMAND = 'rejected membership change'
 
@@ -56,19 +64,14 @@ const correctState = (rejections: Rejections, state: ObservedState): ObservedSta
 
 /** Returns true if the latest configuration entry that a state shows is a rejected change. */
 const endsWithRejection = (rejections: Rejections, state: ObservedState = {}): boolean => {
-  const { log = [], snapshot } = state
-  const { from, entries } = state.logTail ?? {
-    from: (snapshot?.lastIncludedIndex ?? 0) + 1,
-    entries: log,
-  }
+  const { from, entries } = entriesIn(state)
   const k = entries.findLastIndex(({ configuration }) => configuration !== undefined)
   return k >= 0 && rejections.has(from + k, entries[k]?.term)
 }
 
 /** Replaces the action that appends a rejected change. */
 const correctAction = (rejections: Rejections, line: TraceLine): TraceLine => {
-  const isRequest = namesOf(line).some((name) => CHANGE_ACTIONS.includes(name))
-  if (!isRequest || !endsWithRejection(rejections, line.state)) return line
+  if (!requestsChange(line) || !endsWithRejection(rejections, line.state)) return line
   const { args: _args, actions, ...rest } = line
   return actions === undefined
     ? { ...rest, action: 'ClientRequest' }
@@ -98,21 +101,42 @@ const isIrrelevant = (text: string): boolean =>
 
 const keyOf = (index: Index, term: number | undefined): string => `${index} ${String(term)}`
 
-/** Returns the run with each wholly rejected change as a command, on every server. */
-export const withRejectedChanges = async (run: RunFiles): Promise<RunFiles> => {
-  if (run.header.membership !== 'on-apply') return run
-  const found: RejectedChange[] = []
-  for (const { source } of run.files)
-    for await (const { line } of scanLines({ ...source, skips: isIrrelevant }))
-      found.push(...(line.rejectedChanges ?? []).filter(({ partly }) => partly !== true))
-  if (found.length === 0) return run
-  const keys = new Set(found.map(({ index, term }) => keyOf(index, term)))
+/** Returns the first mention of each wholly rejected change, by its key. */
+const findRejections = async ({ header, files }: RunFiles) => {
+  const found = new Map<string, LoggedRejection>()
+  if (header.membership === 'on-apply')
+    for (const { source } of files)
+      for await (const { line, number } of scanLines({ ...source, skips: isIrrelevant }))
+        for (const { index, term, partly } of line.rejectedChanges ?? [])
+          if (partly !== true && !found.has(keyOf(index, term)))
+            found.set(keyOf(index, term), { index, term, file: source.file, line: number })
+  return found
+}
+
+interface CorrectedRun {
+  readonly run: RunFiles
+  /** Set if the step that appends a rejected change may have been left uncorrected. */
+  readonly obstacle?: Obstacle | undefined
+}
+
+/**
+ * Returns the run with each wholly rejected change as a command, on every server. Returns a problem if a
+ * rejection names the wrong entry.
+ */
+export const withRejectedChanges = async (
+  run: RunFiles,
+): Promise<E.Either<InputProblem, CorrectedRun>> => {
+  const found = await findRejections(run)
+  if (found.size === 0) return E.right({ run })
+  const all = [...found.values()]
   const rejections: Rejections = {
-    has: (index, term) => keys.has(keyOf(index, term)),
-    firstIndex: found.reduce((first, { index }) => Math.min(first, index), Infinity),
+    has: (index, term) => found.has(keyOf(index, term)),
+    firstIndex: all.reduce((first, { index }) => Math.min(first, index), Infinity),
   }
-  return mapFiles(run, (source) => ({
+  const corrected = mapFiles(run, (source) => ({
     ...source,
-    correct: (line) => correctLine(rejections, line),
+    correct: (line: TraceLine) => correctLine(rejections, line),
   }))
+  const matched = await matchRejections(run, all)
+  return E.isLeft(matched) ? matched : E.right({ run: corrected, obstacle: matched.right })
 }

@@ -22,7 +22,7 @@ import { raftSpecification } from '../raftSpecification.ts'
 import { searchHeaderOf } from '../state/PendingReads.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
 import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
-import { missingLines, type SkippedLine } from './Obstacles.ts'
+import { missingLines, type Obstacle, type SkippedLine } from './Obstacles.ts'
 import {
   LONG_PIPE,
   type OrderWatch,
@@ -324,6 +324,7 @@ const checkResolved = async (
   given: RunFiles,
   run: RunFiles,
   options: RunOptions,
+  known: Obstacle | undefined,
 ): Promise<E.Either<InputProblem, CheckedRun>> => {
   const { header, files } = run
   const { accept = [], waive = [] } = header
@@ -347,7 +348,7 @@ const checkResolved = async (
     } = options
     const other = { ...run, header: { ...header, options: names, initial } }
     return E.exists(({ verdict }: CheckedRun) => verdict !== 'failed')(
-      await checkResolved(given, other, quiet),
+      await checkResolved(given, other, quiet, known),
     )
   }
   const isInferred = given.header.options === undefined
@@ -356,7 +357,7 @@ const checkResolved = async (
     files.every(({ source }) => source.peek === undefined) &&
     safety.violations.every((each) => isWaived(each, policy))
   const review = {
-    obstacle: missingLines(header, skipped) ?? shown,
+    obstacle: missingLines(header, skipped) ?? known ?? shown,
     strict: policy.strict,
     isInferred,
     mayPass: mayRecheck ? mayPass : undefined,
@@ -381,10 +382,12 @@ export const checkRun = async (
   given: RunFiles,
   options: RunOptions,
 ): Promise<E.Either<InputProblem, CheckedRun>> => {
-  const decoded = await withRejectedChanges(
+  const corrected = await withRejectedChanges(
     options.waitForMore ? given : await withShortFilesDecoded(given),
   )
+  if (E.isLeft(corrected)) return corrected
+  const { run: decoded, obstacle } = corrected.right
   const run = { ...decoded, header: await resolveHeader(decoded, options) }
   const problem = findSetupProblem(run, options)
-  return problem === undefined ? checkResolved(given, run, options) : E.left(problem)
+  return problem === undefined ? checkResolved(given, run, options, obstacle) : E.left(problem)
 }

@@ -1,6 +1,7 @@
 /** Tests a run of raft-rs 0.7.0 in which every server rejects the committed removal of s3, at index 2. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { checkedRunOf } from '../TestTraces.ts'
 
 const TRACE = readFileSync('test/check/runs/cases/rejected-change.ndjson', 'utf8')
@@ -19,8 +20,32 @@ test('a rejected change acts as a command, even on a server that does not log th
 })
 
 test('a change without effect fails unless a server logs its rejection', async (t) => {
-  for (const other of ['', REJECTION.replace('"term":1', '"term":2')])
-    t.is((await checkedRunOf(TRACE.replaceAll(REJECTION, other))).verdict, 'failed')
+  const { verdict, explanation } = await checkTrace(TRACE.replaceAll(REJECTION, ''))
+  t.is(verdict, 'failed')
+  t.regex(explanation, /If the application rejected that change, .*"rejectedChanges"/)
+})
+
+const rejecting = (element: string): string =>
+  TRACE.replaceAll(REJECTION, `"rejectedChanges":[${element}],`)
+
+test('a rejection that names the wrong entry is an input error', async (t) => {
+  for (const [element, message] of [
+    ['{"index":2,"term":9}', /lists .*index..:2,..term..:9}, but entry 2 has term 1/],
+    ['{"index":1,"term":1}', /but entry 1 is a command or a no-op/],
+    ['{"index":2,"term":1},{"index":3,"term":1}', /but entry 3 is a command or a no-op/],
+  ] as const)
+    await t.throwsAsync(checkedRunOf(rejecting(element)), { message })
+})
+
+test("a rejection is inconclusive if no leader's log shows its entry", async (t) => {
+  const withoutTail = (text: string) => text.replaceAll(/"logTail":.*?"from":\d+},/g, '')
+  const beyondLog = rejecting('{"index":7,"term":1}')
+  for (const trace of [withoutTail(TRACE), editing('s1', withoutTail), beyondLog]) {
+    const { verdict, explanation } = await checkTrace(trace)
+    t.is(verdict, 'inconclusive', explanation)
+    t.regex(explanation, /rejectedChanges lists {"index":[27],"term":1}.*\n.*log state\.logTail/)
+    t.notRegex(explanation, /"rejected membership change"/)
+  }
 })
 
 test('a server that applies a change that the others reject fails', async (t) => {
