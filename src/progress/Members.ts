@@ -4,7 +4,7 @@ import type { VoterSets } from '../safety/Voters.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 
 /** A leader's latest logged configuration. Either part is undefined if the trace does not show it. */
-export interface Members {
+export interface LoggedMembers {
   readonly voters: VoterSets | undefined
   readonly learners: readonly ServerId[] | undefined
 }

@@ -3,12 +3,12 @@ import type { Index, ServerId } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import { sameVoters, type VoterSets } from '../safety/Voters.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
-import { allVoters, type Members } from './Members.ts'
+import { allVoters, type LoggedMembers } from './Members.ts'
 import { LAG_REQUESTS } from './ProgressResult.ts'
 import { extend, lengthOf, newWait, type Wait } from './Waits.ts'
 
 /** The facts about a line of the leader, and about the leader after it. */
-export interface ChangeContext extends Members {
+export interface ChangeContext extends LoggedMembers {
   readonly at: TraceLocation
   /** The server with which the line completes an exchange. A leader without followers stands for itself. */
   readonly partner: ServerId | undefined
@@ -30,7 +30,7 @@ interface WaitingChange extends Wait {
   /** The server that the request names, or the new voters of a joint change. Empty if the line omits `args`. */
   readonly servers: readonly ServerId[]
   /** The first members that are known to precede the change. */
-  before: Members | undefined
+  before: LoggedMembers | undefined
   /** The requested voters to which the leader did not replicate before the request. */
   readonly newcomers: readonly ServerId[]
   /** True once the newcomers have taken so long that the leader may have given up on them. */
@@ -52,7 +52,7 @@ interface JointConfiguration {
 export interface Reconfiguration {
   joint: JointConfiguration | undefined
   /** The members after the leader's previous line, if they reflect its whole log. */
-  current: Members | undefined
+  current: LoggedMembers | undefined
   /** The waiting changes, by the server that they name. The key is `null` for a joint change or an unknown server. */
   readonly waiting: Map<ServerId | null, WaitingChange>
   /** The servers that are known to have been members during this term. */
@@ -98,7 +98,10 @@ const sameServers = (a: readonly ServerId[], b: readonly ServerId[]): boolean =>
   sameVoters({ voters: a, newVoters: [] }, { voters: b, newVoters: [] })
 
 /** Returns true if a configuration has the effect of a request, or omits the part that would show it. */
-const fulfills = ({ voters, learners }: Members, { action, servers }: WaitingChange): boolean => {
+const fulfills = (
+  { voters, learners }: LoggedMembers,
+  { action, servers }: WaitingChange,
+): boolean => {
   if (voters === undefined) return false
   const target = targetOf(voters)
   if (action === 'ChangeConfiguration') return sameServers(target, servers)
@@ -141,7 +144,7 @@ const mayHaveAppended = (line: TraceLine, { hasAppended }: ChangeContext): boole
 }
 
 /** Returns whether the members have changed since a request, or undefined if the trace does not show it. */
-const hasChanged = ({ action, before }: WaitingChange, now: Members | undefined) => {
+const hasChanged = ({ action, before }: WaitingChange, now: LoggedMembers | undefined) => {
   if (before?.voters === undefined || now?.voters === undefined) return undefined
   if (!sameServers(targetOf(before.voters), targetOf(now.voters))) return true
   if (before.learners && now.learners) return !sameServers(before.learners, now.learners)
