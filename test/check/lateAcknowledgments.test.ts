@@ -1,5 +1,6 @@
 /** Acknowledgments in a term that their sender has left, as both the checker and the safety monitor see them. */
 import test from 'ava'
+import { checkTrace } from '../../src/report/checkTrace.ts'
 import { FORMAT, type TraceLine, VERSION } from '../../src/trace/RaftTrace.ts'
 import {
   accepted,
@@ -90,6 +91,22 @@ test('a change of term must not release the acknowledgment before the write', as
 test('the leader must not count a write that is still pending, even if no send is logged', async (t) => {
   const { violated, deviates } = await resultOf(omitSends('s2', [...WRITING, CAMPAIGNS, COMMITS]))
   t.deepEqual([violated, deviates], [['AcknowledgedEntriesHeld', 'CommitQuorum'], true])
+})
+
+test('the report names the wrong term or dest of a late acknowledgment', async (t) => {
+  for (const [name, value] of Object.entries({ term: 2, dest: 's3' })) {
+    const sent = [{ ...ACKNOWLEDGMENT, [name]: value }]
+    const lines = [
+      HEADER,
+      ...WRITING,
+      CAMPAIGNS,
+      act('s2', 'CompleteWrite', holding(2, 1, 1), sent),
+    ]
+    const { explanation } = await checkTrace(
+      lines.map((line) => `${JSON.stringify(line)}\n`).join(''),
+    )
+    t.regex(explanation, new RegExp(`${name} = "?${value}"? \\(expected`))
+  }
 })
 
 test('a follower must keep an entry that it has acknowledged late', async (t) => {

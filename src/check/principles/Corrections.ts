@@ -2,6 +2,8 @@
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { messageDifferences } from '../observed/Observation.ts'
+import { textOf } from '../observed/Records.ts'
+import { leaderOf } from './History.ts'
 import { trueMessage } from './Messages.ts'
 import type { PartialStep } from './Step.ts'
 
@@ -11,6 +13,19 @@ const TRIED_APART = [...ENVELOPE, ...POSITIONS, 'term', 'entries']
 
 const keeping = (logged: ObservedMessage, isKept: (name: string) => boolean) =>
   Object.fromEntries(Object.entries(logged).filter(([name]) => isKept(name))) as ObservedMessage
+
+/** Returns the versions of an acknowledgment that go to a leader of a term that the server has left. */
+const toEarlierLeaders = (
+  step: PartialStep,
+  logged: ObservedMessage,
+): readonly ObservedMessage[] => {
+  const { context, server, view } = step
+  if (!context.options.AsynchronousStorage || logged.success !== true) return []
+  return [...context.terms.of(server).keys()].flatMap((term) => {
+    const dest = term < view.currentTerm ? textOf(leaderOf(context, term)?.server) : undefined
+    return dest === undefined ? [] : [{ ...logged, term, dest }]
+  })
+}
 
 /**
  * Returns a true message that differs from `logged` in exactly one field. Returns undefined if there is none, or
@@ -31,6 +46,7 @@ export const withOneCorrection = (
     ...(entries ? [{ ...logged, entries: entries.map(() => ({})) }] : []),
     // A wrong prevLogTerm is often right at some other position.
     ...POSITIONS.filter((name) => name in logged).map(omitting),
+    ...toEarlierLeaders(step, logged),
   ]
   for (const version of versions) {
     const message = trueMessage(step, version)
