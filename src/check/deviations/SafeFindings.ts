@@ -1,7 +1,14 @@
 /** Reports the safe deviations of a line that the search has matched. */
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import { HEARTBEAT_UNCAPPED, isSuspicious, type SafeDeviation } from '../principles/Deviations.ts'
+import {
+  appendsWithoutCause,
+  HEARTBEAT_UNCAPPED,
+  isSuspicious,
+  type SafeDeviation,
+} from '../principles/Deviations.ts'
+import { unrequestedChangeOf } from '../principles/WaitingChanges.ts'
 import type { Divergence } from '../reasons/Divergence.ts'
+import { createLineSearch, stepFrom } from '../search/CheckContext.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import type { CheckerState } from '../state/CheckerState.ts'
 import { compareWithClosest, divergenceAt } from './ClosestStep.ts'
@@ -41,10 +48,15 @@ export const safeFindingsOf = (
       ? compareWithClosest(checkerState, numbered, mismatches).divergence
       : divergenceAt(checkerState, at, [], [])
   const reasons = [...new Set(divergence.unexplained.map(({ reason }) => reason)), ...uncapped]
+  const [node] = nodes
+  const unrequested =
+    node && onPath.some(appendsWithoutCause)
+      ? unrequestedChangeOf(stepFrom(createLineSearch(checkerState.context, line, 0), node))
+      : undefined
   return {
     benign: deviations.filter((name) => !isSuspicious(name)),
     suspicious: uncapped.length > 0 ? [...onPath, HEARTBEAT_UNCAPPED] : onPath,
     mismatches,
-    divergence: { ...divergence, reasons, unexplained: [] },
+    divergence: { ...divergence, reasons, unexplained: [], ...(unrequested && { unrequested }) },
   }
 }

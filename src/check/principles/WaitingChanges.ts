@@ -8,7 +8,7 @@ import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import { matchesRecord } from '../observed/Observation.ts'
-import { field, fieldOf } from '../observed/Records.ts'
+import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex, peerIndex } from '../observed/ServerView.ts'
 import { acknowledgedBy } from '../sent/TermRecords.ts'
 import {
@@ -58,11 +58,13 @@ const fulfills = (step: PartialStep, sets: ServerSets, action: ActionName, argum
   return entryWith(step, requestedBy(action, argument, final)) === entryWith(step, final)
 }
 
+const setsAtStart = (step: PartialStep): ServerSets =>
+  latestSets({ ...step, state: step.start, view: viewAtStart(step) })
+
 /** Returns the requests without the first one that the step has carried out. */
 const withoutEnded = (step: PartialStep, waiting: readonly WaitingChange[]) => {
-  const view = viewAtStart(step)
-  if (waiting.length === 0 || view.log === step.view.log) return waiting
-  const [before, after] = [latestSets({ ...step, state: step.start, view }), latestSets(step)]
+  if (waiting.length === 0 || viewAtStart(step).log === step.view.log) return waiting
+  const [before, after] = [setsAtStart(step), latestSets(step)]
   const ended = waiting.findIndex((change) =>
     argumentsOf(step, change, after.newVoters).some(
       (argument) =>
@@ -76,20 +78,43 @@ const withoutEnded = (step: PartialStep, waiting: readonly WaitingChange[]) => {
 /**
  * Returns a server's waiting requests after a step that matches its line.
  *
- * @param isPostponed true if the line may postpone a request
+ * @param postponedAt the number of the line, if it may postpone a request
  */
-export const waitingAfter = (step: PartialStep, isPostponed: boolean) => {
+export const waitingAfter = (step: PartialStep, postponedAt: number | undefined) => {
   const { context, line } = step
   const waiting = withoutEnded(step, context.waitingChanges.get(line.server) ?? [])
-  const action = isPostponed ? namesOf(line).find((name) => REQUESTS.includes(name)) : undefined
-  if (action === undefined) return waiting
+  const action = namesOf(line).find((name) => REQUESTS.includes(name))
+  if (postponedAt === undefined || action === undefined) return waiting
   const { args } = line
   // A client that retries a rejected request still asks for only one change.
   const others = waiting.filter(
     (each) => !args || !deepEqual([each.action, each.args], [action, args]),
   )
   const awaitsCatchUp = !isTooEarlyForChange(step, action)
-  return [...others, { action, args, awaitsCatchUp }].slice(-MAX_WAITING)
+  return [...others, { action, args, line: postponedAt, awaitsCatchUp }].slice(-MAX_WAITING)
+}
+
+/** A configuration that a leader has appended in place of the ones that were requested. */
+export interface UnrequestedChange {
+  readonly appended: Readonly<Record<keyof ServerSets, readonly string[]>>
+  readonly requests: readonly WaitingChange[]
+}
+
+/** Returns the configuration that the step appends, if requests are waiting and it carries out none of them. */
+export const unrequestedChangeOf = (step: PartialStep): UnrequestedChange | undefined => {
+  const requests = step.context.waitingChanges.get(step.line.server) ?? []
+  if (requests.length === 0 || withoutEnded(step, requests) !== requests) return undefined
+  const sets = latestSets(step)
+  if (entryWith(step, sets) === entryWith(step, setsAtStart(step))) return undefined
+  const idsIn = (name: keyof ServerSets) => sets[name].flatMap((j) => textOf(j) ?? [])
+  return {
+    appended: {
+      voters: idsIn('voters'),
+      newVoters: idsIn('newVoters'),
+      learners: idsIn('learners'),
+    },
+    requests,
+  }
 }
 
 /** A configuration that a waiting request asks for. */

@@ -15,6 +15,7 @@ import type { ActionAttempt, Mismatch, PlainMismatch } from '../search/Path.ts'
 import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import { durableIndex, type ServerView } from '../observed/ServerView.ts'
+import type { UnrequestedChange } from '../principles/WaitingChanges.ts'
 import type { UnconfirmedRead } from '../state/PendingReads.ts'
 
 /** The reason why one attempt to match a trace line failed. */
@@ -111,6 +112,7 @@ export interface Divergence extends LineLocation {
   readonly reasons: readonly Reason[]
   /** The differences from the closest valid step. There is at least one. */
   readonly unexplained: readonly UnexplainedDeviation[]
+  readonly unrequested?: UnrequestedChange
 }
 
 /** Limits that keep a report short enough to read. */

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { ObservedEntry, ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { traceOf } from '../../cli/check/RunCheck.ts'
+import { checkText, traceOf } from '../../cli/check/RunCheck.ts'
 import { checkedRunOf, failuresOf } from '../TestTraces.ts'
 import { accepted, act, append, receive, replicate, send, type TraceLines } from './TraceLines.ts'
 
@@ -20,15 +20,19 @@ const request = (
   log: readonly ObservedEntry[],
 ): TraceLine => ({ ...act('s1', action, { log }), ...(args && { args }) })
 
-/** Returns the names of the failing deviations of a run in which s1 starts as the only voter. */
-const failuresIn = async (option: string, lines: TraceLines, ...more: readonly string[]) => {
+/** Returns a trace in which s1 starts as the only voter. */
+const traceWith = (options: readonly string[], lines: TraceLines) => {
   const elected = act('s1', 'Timeout', { role: 'Leader', log: [NO_OP], commitIndex: 1 })
-  const header = {
+  return traceOf([elected, ...lines], {
     servers: ['s1', 's2', 's3', 's4'],
     initialVoters: ['s1'],
-    options: ['LeaderNoOp', option, ...more],
-  }
-  const run = await checkedRunOf(traceOf([elected, ...lines], header))
+    options: ['LeaderNoOp', ...options],
+  })
+}
+
+/** Returns the names of the failing deviations of such a trace. */
+const failuresIn = async (option: string, lines: TraceLines, ...more: readonly string[]) => {
+  const run = await checkedRunOf(traceWith([option, ...more], lines))
   const { stop } = run.conformance ?? {}
   return [
     ...failuresOf(run).map((each) => each.replace(/ at \d+$/, '')),
@@ -162,6 +166,19 @@ test('a postponed joint change must end with the voters that were requested', as
   t.deepEqual(await ending('s2'), [WITHOUT_CAUSE])
   const partial = [changeTo('s1', 's2', 's3'), ...replicate(CATCH_UP, jointWith('s1', 's2'))]
   t.deepEqual(await joint(partial), [WITHOUT_CAUSE])
+})
+
+test('the report compares the appended voters with the request, unless they agree', async (t) => {
+  const reportOf = async (...lines: TraceLines) =>
+    (await checkText(traceWith(['JointConsensus'], [changeTo('s1', 's2'), ...lines]))).stdout
+  const other = await reportOf(...replicate(CATCH_UP, jointWith('s2')))
+  t.regex(other, /voters \["s1"\] and newVoters \["s2"\], which differs from what was requested/)
+  t.regex(other, /Line 3 requested ChangeConfiguration with \{"newVoters":\["s1","s2"\]\}/)
+  const early = await reportOf(
+    act('s1', 'AppendEntries', jointWith('s1', 's2'), [append('s2', [1, 1], [], 1)]),
+  )
+  t.true(early.includes(WITHOUT_CAUSE))
+  t.notRegex(early, /what was requested/)
 })
 
 test('a server that catches up is not added in place of the one that was requested', async (t) => {
