@@ -1,8 +1,9 @@
-/** Finds the snapshots that a checked line makes on demand or installs, for `UnverifiedSnapshots.ts`. */
+/** Finds the snapshots that a checked line stores, sends or installs, for `UnverifiedSnapshots.ts`. */
 import type { FunctionValue } from '../../tla/Embedding.ts'
-import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { namesOf, sendsTo, type TraceLine } from '../../trace/RaftTrace.ts'
+import { showsNoInput } from '../observed/LoggingProfile.ts'
 import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
-import { lastIncluded } from '../observed/ServerView.ts'
+import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import { sendsSnapshot } from '../principles/Deviations.ts'
 import type { CheckContext } from '../search/CheckContext.ts'
 import { pathTo, type SearchNode } from '../search/Path.ts'
@@ -15,9 +16,19 @@ export interface SnapshotTransfer {
   readonly index: number
 }
 
+/** A snapshot that was made on demand, unless its sender had stored it. Its last index is one of `first` to `last`. */
+export interface SentSnapshot {
+  readonly source: string | undefined
+  /** Undefined if the line does not name the recipient. */
+  readonly dest: string | undefined
+  readonly first: number
+  readonly last: number
+}
+
 export interface SnapshotTransfers {
-  /** The snapshots that their sender had not stored. */
-  readonly madeOnDemand: readonly SnapshotTransfer[]
+  /** The last indexes of the snapshots that the line shows its server to have stored. */
+  readonly stored: readonly number[]
+  readonly sent: readonly SentSnapshot[]
   /** The snapshot that the line's server may have installed. */
   readonly installed: SnapshotTransfer | undefined
 }
@@ -33,27 +44,37 @@ const handledRequests = (node: SearchNode): readonly FunctionValue[] =>
     .filter(({ action }) => action === 'HandleInstallSnapshotRequest')
     .map(({ args }) => args[0] as FunctionValue)
 
-const mayBeStored = (context: CheckContext, node: SearchNode, request: FunctionValue): boolean => {
-  const source = fieldOf(request, 'source')
-  const { snapshots = [] } = context.terms.get(source, numberAt(request, 'term')) ?? {}
-  // A snapshot from the header has no record if the server's first line replaces it.
-  const atStart = source === node.server ? [context.viewOf(node.start, source).snapshot] : []
-  const index = numberAt(request, 'lastIncludedIndex')
-  return (
-    context.mayHideSnapshots.get(textOf(source) ?? '') === true ||
-    [...snapshots, ...atStart].some(
-      (taken) => numberAt(taken as FunctionValue, 'lastIncludedIndex') === index,
-    )
-  )
+/** The search may guess that a line without an input takes a snapshot, but a guess is no evidence. */
+const storedOn = (context: CheckContext, line: TraceLine, node: SearchNode): readonly number[] => {
+  const index = lastIncluded(node.view)
+  if (index === 0) return []
+  if (line.state?.snapshot !== undefined) return [index]
+  if (showsNoInput(line)) return []
+  return index > lastIncluded(context.viewOf(node.start, node.server)) ? [index] : []
 }
 
-/** If the sender does not log its sends, the request first appears on the receiver's line. */
-const madeOnDemand = (context: CheckContext, node: SearchNode): readonly SnapshotTransfer[] =>
-  node.deviations.some(sendsSnapshot)
-    ? [...node.sent, ...handledRequests(node)]
-        .filter((m) => typeOf(m) === 'InstallSnapshotRequest' && !mayBeStored(context, node, m))
-        .map(transferOf)
-    : []
+/**
+ * If the sender does not log its sends, the request first appears on the receiver's line. The sender may have
+ * stored a snapshot at that index by then, so its own line counts too, with each index that it can have sent.
+ */
+const sentOn = (line: TraceLine, node: SearchNode): readonly SentSnapshot[] => {
+  const deviates = node.deviations.some(sendsSnapshot)
+  // A guessed TakeSnapshot makes any snapshot look like Raft's, but a leader that names its sends would name that too.
+  const isNamed = namesOf(line).includes('InstallSnapshot')
+  if (!deviates && !isNamed) return []
+  const shown = [...node.sent, ...handledRequests(node)]
+    .filter((m) => typeOf(m) === 'InstallSnapshotRequest')
+    .map(transferOf)
+    .map(({ source, dest, index }) => ({ source, dest, first: index, last: index }))
+  if (line.sent !== undefined || !deviates || !isNamed) return shown
+  const unlogged = {
+    source: line.server,
+    dest: sendsTo(line),
+    first: 1,
+    last: lastIndex(node.view),
+  }
+  return [...shown, unlogged]
+}
 
 const installedOn = (
   context: CheckContext,
@@ -72,17 +93,15 @@ const installedOn = (
   return received ?? (restarts ? { source: undefined, dest: line.server, index } : undefined)
 }
 
-/**
- * Returns the transfers on any of the paths that match a line, or undefined if there are none. Call this
- * after the line is accepted, so that a snapshot counts as stored if the same step stores and sends it.
- */
+/** Returns the snapshots on any of the paths that match a line, or undefined if there are none. */
 export const snapshotTransfersOf = (
   context: CheckContext,
   line: TraceLine,
   nodes: readonly SearchNode[],
 ): SnapshotTransfers | undefined => {
   if (!context.options.Compaction) return undefined
-  const made = nodes.flatMap((node) => madeOnDemand(context, node))
+  const stored = nodes.flatMap((node) => storedOn(context, line, node))
+  const sent = nodes.flatMap((node) => sentOn(line, node))
   const [installed] = nodes.flatMap((node) => installedOn(context, line, node) ?? [])
-  return made.length > 0 || installed ? { madeOnDemand: made, installed } : undefined
+  return stored.length + sent.length > 0 || installed ? { stored, sent, installed } : undefined
 }

@@ -10,8 +10,8 @@ import { createWindow } from '../../safety/Window.ts'
 import { namesOf, type TraceHeader } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
 import { lastIncluded } from '../observed/ServerView.ts'
-import { SNAPSHOT_UNVERIFIED } from '../principles/Deviations.ts'
 import type { SearchStop } from '../reasons/InconclusiveReasons.ts'
+import { createOnDemandTracker } from './OnDemandSnapshots.ts'
 import type { SnapshotTransfer } from './SnapshotTransfers.ts'
 
 /** The installation of a snapshot that was made on demand. */
@@ -37,13 +37,11 @@ const unite = (a: Origin, b: Origin): void => {
   else if (first !== 'log') first.agreesWith = second
 }
 
-const keyOf = ({ dest, index }: SnapshotTransfer): string => `${index} ${dest}`
-
 const describeInstallation = ({ source, dest, index, line }: Installation): SearchStop => ({
   server: dest,
   line,
-  reason: `${dest} installed a snapshot through index ${index} that ${source ?? 'the leader'} made on demand, and no pair of digests verifies its contents`,
-  remedy: `log "lastApplied" and "digest" on every server whenever they change, so that ${dest} and a server that applied the entries have a digest at the same index, ${index} or later`,
+  reason: `${dest} installed a snapshot through index ${index} that ${source ?? 'the leader'} may have made on demand, and no pair of digests verifies its contents`,
+  remedy: `log "lastApplied" and "digest" on every server whenever they change, so that ${dest} and a server that applied the entries have a digest at the same index, ${index} or later. If the leader stored that snapshot, logging "snapshot" is enough`,
 })
 
 export interface SnapshotVerifier {
@@ -53,14 +51,13 @@ export interface SnapshotVerifier {
   readonly firstUnverified: () => SearchStop | undefined
 }
 
-/** Returns undefined if the run has no snapshots, or accepts `snapshot-unverified` for any action. */
+/** Returns undefined if the run has no snapshots. */
 export const createSnapshotVerifier = ({
   options = [],
-  accept = [],
-}: Pick<TraceHeader, 'options' | 'accept'>): SnapshotVerifier | undefined => {
+  initial,
+}: TraceHeader): SnapshotVerifier | undefined => {
   if (!options.includes('Compaction')) return undefined
-  if (accept.some((name) => name.endsWith(SNAPSHOT_UNVERIFIED))) return undefined
-  const onDemand = new Set<string>()
+  const onDemand = createOnDemandTracker(initial)
   const installations: Installation[] = []
   const origins = new Map<string, Origin>()
   const originOf = (server: string): Origin => origins.get(server) ?? 'log'
@@ -69,7 +66,7 @@ export const createSnapshotVerifier = ({
 
   const install = (transfer: SnapshotTransfer, line: number): void => {
     const { source, dest } = transfer
-    if (onDemand.has(keyOf(transfer))) {
+    if (onDemand.has(transfer)) {
       const installation = { ...transfer, line }
       installations.push(installation)
       origins.set(dest, installation)
@@ -91,7 +88,7 @@ export const createSnapshotVerifier = ({
   return {
     add: (checked) => {
       const { line, number, snapshots } = checked
-      for (const transfer of snapshots?.madeOnDemand ?? []) onDemand.add(keyOf(transfer))
+      if (snapshots) onDemand.add(line.server, snapshots)
       if (snapshots?.installed) install(snapshots.installed, number)
       else if (losesSnapshot(checked)) origins.delete(line.server)
       const { digest, earlierDigests = [], state: { lastApplied } = {} } = line

@@ -31,8 +31,6 @@ export interface LoggingProfile {
   readonly logsChanges: boolean
   /** The servers that have logged lastApplied. */
   readonly logsApplied: ReadonlySet<string>
-  /** True for a server that has a line with neither an action nor a message, and has never logged a snapshot. */
-  readonly mayHideSnapshots: ReadonlyMap<string, boolean>
   /** What some line has shown of read rounds. `echo` is the readRound of a response. */
   readonly loggedReadFields: ReadonlySet<
     'readRound' | 'readIndex' | 'readAcks' | 'echo' | 'numbered request' | 'unnumbered request'
@@ -51,7 +49,6 @@ export const createLoggingProfile = (header: TraceHeader): LoggingProfile => ({
   loggedCommits: new Map(header.servers.map((id) => [id, header.initial?.[id]?.commitIndex ?? 0])),
   logsChanges: header.complete?.includes('changes') === true,
   logsApplied: new Set(),
-  mayHideSnapshots: new Map(),
   loggedReadFields: new Set(),
   logsRounds: new Set(),
 })
@@ -106,12 +103,6 @@ const trackReadFields = (
     undo.add(loggedReadFields, hasRound(request) ? 'numbered request' : 'unnumbered request')
 }
 
-const trackHiddenSnapshots = ({ undo, mayHideSnapshots }: TrackedProfile, line: TraceLine) => {
-  if (mayHideSnapshots.get(line.server) === false) return
-  if (line.state?.snapshot !== undefined) undo.set(mayHideSnapshots, line.server, false)
-  else if (showsNoInput(line)) undo.set(mayHideSnapshots, line.server, true)
-}
-
 const trackLoggedCommit = ({ undo, loggedCommits }: TrackedProfile, line: TraceLine): void => {
   const commitIndex = line.state?.commitIndex ?? (line.action === 'Restart' ? 0 : undefined)
   if (commitIndex !== undefined && commitIndex !== loggedCommits.get(line.server))
@@ -124,7 +115,6 @@ export const trackLoggedFields = (profile: TrackedProfile, line: TraceLine): voi
   if (line.message !== undefined) undo.add(logsMessages, line.server)
   if (line.state?.lastApplied !== undefined) undo.add(logsApplied, line.server)
   trackLoggedCommit(profile, line)
-  if (options.Compaction) trackHiddenSnapshots(profile, line)
   if (options.ReadIndex) trackReadFields(profile, line)
   if (options.LeaseRead && showsRounds(line)) undo.add(logsRounds, line.server)
 }

@@ -107,7 +107,7 @@ test('the report and the JSON result say what to log, for per-server files too',
   const { code, stdout } = await checkFiles(split(transfer('a')))
   t.is(code, 3)
   t.regex(stdout, /s3\.ndjson:2: conformance: inconclusive/)
-  t.regex(stdout, /s3 installed a snapshot through index 2 that s1 made on demand/)
+  t.regex(stdout, /s3 installed a snapshot through index 2 that s1 may have made on demand/)
   t.regex(stdout, /Next: log "lastApplied" and "digest" on every server/)
   const json = await checkText(traceOf(transfer('a'), HEADER), '--json')
   t.regex(json.stdout, /"stop": ?\{[^}]*no pair of digests verifies/)
@@ -205,7 +205,60 @@ test('a leader that never logs lastApplied is not accused of exceeding it', asyn
   t.deepEqual(failuresOf(run), [`snapshot-unverified at ${INSTALLED_AT - 1}`])
 })
 
-test('a run that accepts snapshot-unverified needs no digests', async (t) => {
+test('accepting snapshot-unverified does not replace the digests', async (t) => {
   for (const name of ['snapshot-unverified', 'InstallSnapshot.snapshot-unverified'])
-    t.is(await outcomeOf(transfer(), { accept: [name] }), 'passed')
+    t.is(await outcomeOf(transfer(), { accept: [name] }), INSTALLED_AT)
+})
+
+test('a line without an action is no evidence that the leader stored the snapshot', async (t) => {
+  const idle = { server: 's1', state: {}, sent: [] }
+  const request = snapshot('s4', 2)
+  const header = { servers: ['s1', 's2', 's3', 's4'], initialVoters: ['s1', 's2', 's3'] }
+  const after = (line: TraceLine) => [
+    ...COMMITTED,
+    apply('s1', 2),
+    line,
+    sendSnapshot(request),
+    install(request),
+  ]
+  t.is(await outcomeOf(after(idle), header), INSTALLED_AT + 1)
+  const shown = { ...idle, state: { snapshot: { lastIncludedIndex: 2 } } }
+  t.is(await outcomeOf(after(shown), header), 'passed')
+  t.is(await outcomeOf(after(act('s1', 'TakeSnapshot', {})), header), 'passed')
+})
+
+test('a guessed snapshot needs digests only if the leader names the step that sends it', async (t) => {
+  const { action: _action, ...unnamed } = sendSnapshot(REQUEST)
+  const idle = { server: 's1', state: {}, sent: [] }
+  const sentBy = (line: TraceLine) => [...COMMITTED, apply('s1', 2), idle, line, install(REQUEST)]
+  t.is(await outcomeOf(sentBy(sendSnapshot(REQUEST))), INSTALLED_AT + 1)
+  t.is(await outcomeOf(sentBy(unnamed)), 'passed')
+})
+
+/** s1 sends a snapshot on a line without `sent`. */
+const unlogged = (args: TraceLine['args'] = {}): TraceLine => ({
+  server: 's1',
+  action: 'InstallSnapshot',
+  args,
+})
+
+test('an unlogged request needs digests, whatever the leader applies or stores afterward', async (t) => {
+  const applied = { server: 's1', state: { lastApplied: 2 } }
+  for (const later of [[applied], [applied, takeSnapshot('s1', 2)]]) {
+    const lines = [...COMMITTED, apply('s1', 1), unlogged(), ...later, install(REQUEST)]
+    t.is(await outcomeOf(lines), lines.length + 1)
+  }
+})
+
+test('an unlogged request must have a possible number of chunks, and another recipient', async (t) => {
+  const outcomeWith = (args: TraceLine['args']) =>
+    outcomeOf([...COMMITTED, apply('s1', 2), unlogged(args)])
+  for (const n of [1, 2]) t.is(await outcomeWith({ j: 's3', n }), 'passed')
+  for (const n of [0, 3]) t.is(await outcomeWith({ j: 's3', n }), 'failed')
+  t.is(await outcomeWith({ j: 's1' }), 'failed')
+})
+
+test('a leader that has applied nothing has no snapshot for an unlogged request', async (t) => {
+  const lines = [...COMMITTED, { ...unlogged(), state: { lastApplied: 0 } }]
+  t.is(await outcomeOf(lines), 'failed')
 })
