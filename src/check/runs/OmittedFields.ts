@@ -122,6 +122,8 @@ const commitsOwnEntry = ({ line: { state, sent = [] }, before }: OmissionEvidenc
   before().some(
     (view) =>
       textOf(view.role) === 'Leader' &&
+      // A deposed leader that takes the new leader's commitIndex for its own entries has missed no response.
+      view.currentTerm === (state?.currentTerm ?? view.currentTerm) &&
       view.commitIndex < (state?.commitIndex ?? 0) &&
       termOfEntry(view, state?.commitIndex ?? 0) === view.currentTerm,
   )
