@@ -3,11 +3,11 @@
  * that their sender had stored them.
  */
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
-import type { SentSnapshot, SnapshotTransfer, SnapshotTransfers } from './SnapshotTransfers.ts'
+import type { SentSnapshot, SnapshotTransfer, TransfersOfLine } from './SnapshotTransfers.ts'
 
 interface OnDemandTracker {
   /** Takes the snapshots of each line, in the order of checking. */
-  readonly add: (server: string, snapshots: SnapshotTransfers) => void
+  readonly add: (server: string, snapshots: TransfersOfLine) => void
   readonly has: (transfer: SnapshotTransfer) => boolean
 }
 

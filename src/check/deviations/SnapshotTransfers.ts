@@ -25,7 +25,7 @@ export interface SentSnapshot {
   readonly last: number
 }
 
-export interface SnapshotTransfers {
+export interface TransfersOfLine {
   /** The last indexes of the snapshots that the line shows its server to have stored. */
   readonly stored: readonly number[]
   readonly sent: readonly SentSnapshot[]
@@ -98,7 +98,7 @@ export const snapshotTransfersOf = (
   context: CheckContext,
   line: TraceLine,
   nodes: readonly SearchNode[],
-): SnapshotTransfers | undefined => {
+): TransfersOfLine | undefined => {
   if (!context.options.Compaction) return undefined
   const stored = nodes.flatMap((node) => storedOn(context, line, node))
   const sent = nodes.flatMap((node) => sentOn(line, node))
