@@ -15,7 +15,7 @@ interface Write {
 /** The views of a server's states. Each part has at most one, so parts can still be compared by identity. */
 export interface StateViews {
   readonly viewOf: (value: unknown) => unknown
-  /** Returns the part behind a view, and any other value as it is. */
+  /** Returns the part that a view shows, and any other value as it is. */
   readonly partOf: (value: unknown) => unknown
   /** Returns the number of views that have been created. */
   readonly count: () => number

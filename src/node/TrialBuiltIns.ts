@@ -21,7 +21,7 @@ const withReplaced = <O extends object, K extends keyof O, A>(
   }
 }
 
-/** Runs a task with built-ins that take a view for the part of the state behind it. */
+/** Runs a task with built-ins that treat a view as the part of the state that it shows. */
 export const withViewSupport = <A>(partOf: (value: unknown) => unknown, task: () => A): A => {
   const [isFrozen, clone] = [Object.isFrozen, structuredClone]
   const withoutViews = (value: unknown): unknown => {

@@ -35,7 +35,7 @@ const hasSameText = (first: unknown, second: unknown): boolean => {
  * Returns the first place at which the results of two calls of `apply` differ as JSON. Unlike `findDifference`,
  * it runs for every command, so it is a plain recursion, and it tolerates values that are not JSON.
  *
- * @param partOf returns the part of the state behind a view. Both results share the parts that did not change.
+ * @param partOf returns the part of the state that a view shows. Both results share the parts that did not change.
  */
 export const findDisagreement = (
   firstRoots: Members,
