@@ -3,7 +3,8 @@ import { sep } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipeSource, type TraceSource } from '../check/runs/TraceSources.ts'
 import { plural } from '../report/Format.ts'
-import { gzipSource, isGzipName } from './Gzip.ts'
+import { decompressed } from '../trace/Gzip.ts'
+import { gunzip, isGzipName } from './Gzip.ts'
 import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 
@@ -112,11 +113,9 @@ export const expandDirectories = async (
   return E.right([...new Set(files)])
 }
 
-/** Returns the source for a regular file, which is decompressed if its name ends with .gz. */
-export const fileSource = (io: Io, file: string): TraceSource => {
-  const source = { file, open: () => io.openFile(file) }
-  return isGzipName(file) ? gzipSource(source) : source
-}
+/** Returns the source for a regular file, which may be compressed. */
+export const fileSource = (io: Io, file: string): TraceSource =>
+  decompressed({ file, open: () => io.openFile(file) }, gunzip)
 
 /**
  * Returns the source for a file on the command line. A pipe is buffered. Errors are reported when
@@ -125,7 +124,8 @@ export const fileSource = (io: Io, file: string): TraceSource => {
 export const sourceOf = async (io: Io, file: string): Promise<TraceSource> => {
   if (await io.isFile(file)) return fileSource(io, file)
   const stream = await io.openFile(file)
-  return E.isLeft(stream)
-    ? { file, open: () => Promise.resolve(stream) }
-    : pipeSource(file, stream.right)
+  if (E.isLeft(stream)) return { file, open: () => Promise.resolve(stream) }
+  const source = await pipeSource(file, stream.right)
+  // A pipe that is too long to buffer cannot be validated before it is read.
+  return source.peek === undefined ? decompressed(source, gunzip) : source
 }

@@ -43,14 +43,22 @@ for (const [name, bytes, cause] of [
   ['truncated', valid.subarray(0, -10), 'unexpected end of file'],
   ['corrupt', Buffer.concat([valid.subarray(0, -8), Buffer.alloc(8)]), 'incorrect data check'],
   ['padded', Buffer.concat([valid, Buffer.alloc(8), valid]), 'data after its end'],
-  ['plain', Buffer.from(traceOf(RUNS.conforming)), 'incorrect header check'],
 ] as const)
   test(`a ${name} file with the extension .gz is bad input`, async (t) => {
     t.like(await check({ 'run.gz': bytes }, 'run.gz'), {
       code: 2,
-      stderr: `run.gz: cannot decompress the file (${cause}), expected complete gzip data; compress the trace again, or remove .gz from its name if it is not compressed\n`,
+      stderr: `run.gz: cannot decompress the file (${cause}), expected complete gzip data; copy it again, or if a crash cut it short, check the output of gzip -dc\n`,
     })
   })
+
+test('the contents of a file decide whether it is decompressed, not its name', async (t) => {
+  const trace = Buffer.from(traceOf(RUNS.lostVote))
+  for (const file of ['run.ndjson', 'run.gz']) {
+    const plain = await check({ [file]: trace }, file)
+    t.is(plain.code, 1)
+    t.deepEqual(await check({ [file]: gzipSync(trace) }, file), plain)
+  }
+})
 
 test('a compressed copy of a trace in a directory is ignored', async (t) => {
   const files = { 'run/a.ndjson': Buffer.from(traceOf(RUNS.conforming)), 'run/a.ndjson.gz': valid }
