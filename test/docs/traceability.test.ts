@@ -1,4 +1,7 @@
-/** Checks docs/reference/traceability.md against the figures, the specification, the code and the tests. */
+/**
+ * Checks docs/reference/traceability.md and requirements.tsv against the figures, the specification, the
+ * code and the tests. In requirements.tsv, a row without a citation fills in a detail of the algorithm.
+ */
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
 import { testTitles } from './testTitles.ts'
@@ -10,13 +13,22 @@ const tableRows = page
   .filter((line) => /^\| (?!Line |Requirement |Where |---)/.test(line))
   .map((line) => line.slice(2, -2).split(' | '))
 
-/** The requirements. Only those from a figure have a fifth cell, which names the line. */
-const rows = tableRows
-  .filter((cells) => cells.length > 3)
-  .map((cells) => {
-    const [tests = '', code = '', specification = '', , line] = cells.toReversed()
-    return { line, specification, code, titles: tests.split('; ') }
-  })
+const rowOf = ([place = '', , specification = '', code = '', tests = '']: readonly string[]) => ({
+  place,
+  specification,
+  code,
+  titles: tests.split('; '),
+})
+
+const figureRows = tableRows.filter((cells) => cells.length > 3).map(rowOf)
+
+const otherRows = readFileSync('test/docs/requirements.tsv', 'utf8')
+  .trimEnd()
+  .split('\n')
+  .slice(1)
+  .map((line) => rowOf(line.split('\t')))
+
+const rows = [...figureRows, ...otherRows]
 
 const differences = tableRows.filter((cells) => cells.length === 3)
 
@@ -72,7 +84,7 @@ const figureLines = [
 
 test('every line of Figures 2 and 13 has one row, which names its code', (t) => {
   t.deepEqual(
-    rows.flatMap(({ line, code }) => (line !== undefined && code.includes('`') ? [line] : [])),
+    figureRows.flatMap(({ place, code }) => (code.includes('`') ? [place] : [])),
     figureLines,
   )
 })
