@@ -1,4 +1,4 @@
-/** Regenerates the narration in the scenario files. Their commands are written by hand. */
+/** Regenerates the narration in the scenario files. Their commands are not generated. */
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { runScenario } from '../../docs/site/scenario/Scenario.ts'

@@ -39,8 +39,8 @@ const completed = (
   result,
 })
 
-/** Handwritten histories that are small enough to verify by inspection. */
-const handwritten: readonly Case[] = [
+/** Scripted histories that are small enough to verify by inspection. */
+const scripted: readonly Case[] = [
   {
     subject: 'a read concurrent with a write may return the old or the new value',
     expected: 'linearizable',
@@ -169,8 +169,8 @@ const tasksOf = async (cases: readonly Case[]): Promise<readonly Task[]> => {
   }))
 }
 
-/** Returns a task for each handwritten history and each simulated history. */
-export const historyTasks = (): Promise<readonly Task[]> => tasksOf([...handwritten, ...cases()])
+/** Returns a task for each scripted history and each simulated history. */
+export const historyTasks = (): Promise<readonly Task[]> => tasksOf([...scripted, ...cases()])
 
 /** Returns a task per history file that expects the history to be linearizable. */
 export const historyFileTasks = (files: readonly string[]): Promise<readonly Task[]> =>

@@ -1,4 +1,4 @@
-/** Tests the progress tracker on handwritten lines of a leader s1 in term 2, with 50 entries. */
+/** Tests the progress tracker on scripted lines of a leader s1 in term 2, with 50 entries. */
 import test from 'ava'
 import { showProgressResult, showProgressWarnings } from '../../src/report/Progress.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'

@@ -116,7 +116,7 @@ export const compile = async (
 
 /**
  * Builds a copy of the proof in an empty directory. Returns a function that checks the proof for a
- * changed specification. Its result is 'rejected' only if a handwritten declaration fails.
+ * changed specification. Its result is 'rejected' only if a declaration of the proof itself fails.
  */
 export const makeRechecker = async (
   directory: string,

@@ -1,7 +1,7 @@
 /** Tests a leader that sends leaderCommit in a step that a crash interrupts, and restarts without the entry. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { acknowledge, follower, grantVote, leader, monitorLines } from './HandWritten.ts'
+import { acknowledge, follower, grantVote, leader, monitorLines } from './ScriptedTraces.ts'
 
 const violationsOf = (lines: readonly TraceLine[], header: Partial<TraceHeader> = {}) =>
   monitorLines(lines, { complete: ['steps', 'received'], ...header }).violations.map(

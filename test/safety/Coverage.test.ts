@@ -2,7 +2,14 @@
 import test from 'ava'
 import type { SafetyRule } from '../../src/safety/Rules.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { acknowledge, candidate, follower, grantVote, leader, monitorLines } from './HandWritten.ts'
+import {
+  acknowledge,
+  candidate,
+  follower,
+  grantVote,
+  leader,
+  monitorLines,
+} from './ScriptedTraces.ts'
 
 const outcome = (rule: SafetyRule, lines: readonly TraceLine[], header?: Partial<TraceHeader>) =>
   monitorLines(lines, header).rules[rule]

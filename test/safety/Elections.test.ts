@@ -1,7 +1,7 @@
 /** Tests a vote for an outdated candidate after a restart that may follow lost steps. */
 import test from 'ava'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { candidate, follower, grantVote, monitorLines } from './HandWritten.ts'
+import { candidate, follower, grantVote, monitorLines } from './ScriptedTraces.ts'
 
 const entry = { term: 1, value: 'x' }
 

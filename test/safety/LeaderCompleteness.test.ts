@@ -4,7 +4,7 @@ import test from 'ava'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { checkedRunOf, findingsOf } from '../check/TestTraces.ts'
-import { leader, monitorLines } from './HandWritten.ts'
+import { leader, monitorLines } from './ScriptedTraces.ts'
 
 const violationsIn = async (name: string) => {
   const trace = readFileSync(`test/check/cases/${name}/run.ndjson`, 'utf8')

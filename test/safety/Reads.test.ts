@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { follower, leader, monitorLines } from './HandWritten.ts'
+import { follower, leader, monitorLines } from './ScriptedTraces.ts'
 
 const at = (commitIndex: number, lastApplied: number) => ({ commitIndex, lastApplied })
 const reading = (line: TraceLine): TraceLine => ({

@@ -3,7 +3,14 @@ import test from 'ava'
 import { SAFETY_RULE_NAMES, type SafetyRule } from '../../src/safety/Rules.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { acknowledge, candidate, follower, grantVote, leader, monitorLines } from './HandWritten.ts'
+import {
+  acknowledge,
+  candidate,
+  follower,
+  grantVote,
+  leader,
+  monitorLines,
+} from './ScriptedTraces.ts'
 
 const configuration = (...voters: readonly string[]) => ({ voters, newVoters: [] })
 const change = (...voters: readonly string[]) => ({

@@ -6,7 +6,7 @@ import { sweep } from '../Sweep.ts'
 import { FAULTS, faultyRun } from './adversary/Faults.ts'
 import { thin } from './adversary/thin.ts'
 import { monitorTrace } from './adversary/Verdicts.ts'
-import { candidate, follower, grantVote, leader, monitorLines } from './HandWritten.ts'
+import { candidate, follower, grantVote, leader, monitorLines } from './ScriptedTraces.ts'
 
 const DECLARED = { complete: ['changes', 'steps', 'received'], order: 'real-time' } as const
 

@@ -13,7 +13,7 @@ import {
   TWO_ENTRIES,
 } from '../check/principles/TraceLines.ts'
 import { checkedRunOf, findingsOf } from '../check/TestTraces.ts'
-import { candidate, follower, leader, monitorLines } from './HandWritten.ts'
+import { candidate, follower, leader, monitorLines } from './ScriptedTraces.ts'
 
 const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
   monitorLines(lines, { complete: ['steps'], ...header }).violations.map(({ rule }) => rule)

@@ -1,8 +1,8 @@
-/** Correct runs that the monitor once reported as violations. */
+/** Correct runs that resemble violations, and that the monitor must not report. */
 import test from 'ava'
 import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { acknowledge, follower, grantVote, leader, monitorLines } from './HandWritten.ts'
+import { acknowledge, follower, grantVote, leader, monitorLines } from './ScriptedTraces.ts'
 
 const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
   monitorLines(lines, header).violations.map(({ rule }) => rule)

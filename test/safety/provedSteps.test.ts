@@ -1,7 +1,7 @@
 /** Steps that Principles.tla proves safe, each with a similar step that the monitor must report. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { follower, leader, monitorLines } from './HandWritten.ts'
+import { follower, leader, monitorLines } from './ScriptedTraces.ts'
 
 const rulesViolated = (lines: readonly TraceLine[], header: Partial<TraceHeader>) =>
   monitorLines(lines, { complete: ['steps'], ...header }).violations.map(({ rule }) => rule)

@@ -8,7 +8,7 @@ import { completeHeaderOf, headerOf, simulate } from '../../src/sim/Simulation.t
 import { OPTIONS, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { randomRun } from '../check/randomRun.ts'
 import { sweep } from '../Sweep.ts'
-import { monitorLines } from './HandWritten.ts'
+import { monitorLines } from './ScriptedTraces.ts'
 
 const OPTION_SETS: readonly (readonly OptionName[])[] = [
   [],

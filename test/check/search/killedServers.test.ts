@@ -221,8 +221,8 @@ function* writesBetween(before: Disk, after: Disk): Iterable<Disk> {
     yield { ...after, log: after.log.slice(0, n) }
 }
 
-test('an independent Raft passes if it is killed at any write, unless a follower corrupts its log', async (t) => {
-  const [, ...texts] = readCase('killed-within-a-write/independent-raft').trimEnd().split('\n')
+test('a Raft with separate writes passes if it is killed at any write, unless a follower corrupts its log', async (t) => {
+  const [, ...texts] = readCase('killed-within-a-write/separate-writes').trimEnd().split('\n')
   const lines = texts.map((text) => JSON.parse(text) as TraceLine)
   const kills = lines.flatMap((line, k) => {
     const earlier = lines.slice(0, k)

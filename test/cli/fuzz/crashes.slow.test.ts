@@ -1,4 +1,4 @@
-/** Tests the enumeration of crash points on the core, and on an independent Raft with separate writes. */
+/** Tests the enumeration of crash points on the core, and on the staged Raft, which has separate writes. */
 import test from 'ava'
 import type { OptionName } from '../../../src/raft/Constants.ts'
 import type { AdapterEvent } from '../../fuzz/coreAdapter.ts'

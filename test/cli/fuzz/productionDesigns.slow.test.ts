@@ -1,4 +1,4 @@
-/** Runs `fuzz` on an independent Raft with the designs of production systems, and on bugs in those designs. */
+/** Runs `fuzz` on the staged Raft with the designs of production systems, and on bugs in those designs. */
 import test from 'ava'
 import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import { createClient } from '../../../src/fuzz/Client.ts'

@@ -3,8 +3,8 @@
  *
  * Measures how well `fuzz` finds bugs, with no flags other than the number of runs and `--fail-fast`.
  *
- * - `planted` tests each planted bug of the two Rafts in this directory. They were written without
- *   knowledge of the core or the gallery. At least 90% of the bugs must be found.
+ * - `planted` tests each planted bug of the two Rafts in this directory. A model wrote the Rafts and
+ *   their bugs, and they change along with `fuzz`. At least 90% of the bugs must be found.
  * - `correct` tests the same Rafts without a bug, and `OTHER_RAFTS`, once per seed. Nothing may be found.
  * - `mutants` tests each mutant of the core through an adapter. It only reports the result, because some
  *   mutants differ from the core in ways that no adapter reports.

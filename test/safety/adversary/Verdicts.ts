@@ -1,5 +1,5 @@
 /** Runs the safety monitor on the adversary's traces. No other part of the adversary calls src. */
-import { monitorLines } from '../HandWritten.ts'
+import { monitorLines } from '../ScriptedTraces.ts'
 import { type AdversaryTrace, runAdversary } from './runAdversary.ts'
 import { correctSwitches } from './Switches.ts'
 import { thin } from './thin.ts'

@@ -8,7 +8,7 @@ import {
 } from '../../../src/safety/situations/Situations.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { traceOf } from '../../cli/check/RunCheck.ts'
-import { monitorLines } from '../HandWritten.ts'
+import { monitorLines } from '../ScriptedTraces.ts'
 import { plantedRun } from './PlantedBugs.ts'
 
 const RUNS_PER_BUG = 2

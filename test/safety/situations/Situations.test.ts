@@ -10,7 +10,7 @@ import {
   grantVote,
   leader,
   monitorLines,
-} from '../HandWritten.ts'
+} from '../ScriptedTraces.ts'
 
 const reachedBy = (...lines: readonly TraceLine[]): readonly string[] => {
   const { situations } = monitorLines(lines)

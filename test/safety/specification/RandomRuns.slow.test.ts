@@ -2,7 +2,7 @@
 import test from 'ava'
 import deepEqual from 'deep-eql'
 import { thin } from '../adversary/thin.ts'
-import { monitorLines } from '../HandWritten.ts'
+import { monitorLines } from '../ScriptedTraces.ts'
 import { nightlyOr } from '../../Sweep.ts'
 import { loadRandomRunModel, randomRuleRun } from './RandomRuns.ts'
 import type { RuleRun } from './RuleState.ts'

@@ -10,7 +10,7 @@ import deepEqual from 'deep-eql'
 import type { SafetyRule } from '../../../src/safety/Rules.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../../src/trace/RaftTrace.ts'
-import { monitorLines } from '../HandWritten.ts'
+import { monitorLines } from '../ScriptedTraces.ts'
 import type { RuleLog, RuleRun, RuleState, RuleVote } from './RuleState.ts'
 
 export interface RuleTrace {

@@ -16,7 +16,7 @@ const WITHOUT_SUCCESS =
 
 export const KNOWN_BREACHES: readonly KnownBreach[] = [
   {
-    // The handwritten trace has neither `sent` nor `logTail`, so it does not follow the guide.
+    // The scripted trace has neither `sent` nor `logTail`, so it does not follow the guide.
     styles: [...SIX_FIELDS, ...FOUR_ROWS],
     runs: ['voter-becomes-learner: failed'],
   },
@@ -35,7 +35,7 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     ],
   },
   {
-    // These handwritten traces do not declare that every step is logged, so a file may have ended early.
+    // These scripted traces do not declare that every step is logged, so a file may have ended early.
     styles: PER_SERVER,
     runs: ['kraft-diverging-fetch: inconclusive', 'missing-entry-acknowledged: inconclusive'],
   },
@@ -59,7 +59,7 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     runs: ['mutant AcknowledgesPastLastNewEntry: passed'],
   },
   {
-    // The handwritten trace logs too little.
+    // The scripted trace logs too little.
     styles: [WITHOUT_SUCCESS],
     runs: ['ccf-vote-kept: inconclusive'],
   },
@@ -116,6 +116,6 @@ export const UNTESTED_ROWS: readonly string[] = [
   // test/check/productionDesigns.test.ts has traces for these.
   'Makes a snapshot on demand for a follower, and does not store it',
   'Lets a new server catch up before it is in any configuration',
-  // The handwritten runs of every style have such deviations.
+  // The scripted runs of every style have such deviations.
   'Deviates from the paper on purpose',
 ]

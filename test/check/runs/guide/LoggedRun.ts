@@ -20,7 +20,7 @@ export interface LoggedRun {
   readonly header: Omit<TraceHeader, 'options' | 'order'> &
     Removable<Pick<TraceHeader, 'options' | 'order'>>
   readonly lines: readonly FullLine[]
-  /** True if the core produced the run. A handwritten run may lack the fields that a rewrite needs. */
+  /** True if the core produced the run. A scripted run may lack the fields that a rewrite needs. */
   readonly isGenerated: boolean
   readonly hasFilePerServer?: boolean
 }

@@ -129,7 +129,7 @@ const scenario = (file: string): CorpusRun => {
 /** Matches a file that has only one server's lines. */
 const SERVER_FILE = /^([a-z]|[a-z]?\d+)$/
 
-const handwritten = (directory: string, isBuggy: boolean): readonly CorpusRun[] =>
+const scripted = (directory: string, isBuggy: boolean): readonly CorpusRun[] =>
   filesIn(directory)
     .filter((file) => !SERVER_FILE.test(nameOf(file)))
     .map((file) => ({ name: nameOf(file), isBuggy, run: expand(readLines(file), false) }))
@@ -151,8 +151,8 @@ export const corpus = (): readonly CorpusRun[] => [
   ...filesIn('docs/site/counterexamples').map((file) =>
     generated(`counterexample ${nameOf(file)}`, true, replayed(file)),
   ),
-  ...handwritten('traces/monitor/unsafe', true),
+  ...scripted('traces/monitor/unsafe', true),
   ...['traces/monitor/safe', 'traces/deviations', 'test/check/principles'].flatMap((directory) =>
-    handwritten(directory, false),
+    scripted(directory, false),
   ),
 ]

@@ -90,7 +90,7 @@ const withAllDeclarations = (header: TraceHeader): TraceHeader => {
   }
 }
 
-/** Returns the run in full. A handwritten one is expanded only as far as its header allows. */
+/** Returns the run in full. A scripted one is expanded only as far as its header allows. */
 export const expand = ([given, ...lines]: HeaderAndLines, isGenerated: boolean): LoggedRun => {
   const header = without(isGenerated ? withAllDeclarations(given) : given, 'implementation', 'note')
   const unexpanded = (line: TraceLine): FullLine => ({ ...line, state: line.state ?? {} })
