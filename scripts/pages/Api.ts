@@ -77,6 +77,23 @@ const entryOf = ({ name, file }: ExportedName, read: Read): Either<string, Entry
   return right({ text: `### ${name}\n\n${comment}\n\n${declaration}`, isType })
 }
 
+/** The pages of the layers whose types a higher layer's entry point exports again. */
+const LAYER_PAGES: Readonly<Record<string, { title: string; file: string }>> = {
+  'src/raft': { title: 'Core API', file: 'core-api.md' },
+  'src/host': { title: 'Host API', file: 'host-api.md' },
+}
+
+/** Returns a link to the page that describes a name, if another layer than the entry point's declares it. */
+const linkOf = (entryPoint: string, { name, file }: ExportedName): Entry | undefined => {
+  const layer = posix.dirname(file)
+  const page = layer === posix.dirname(entryPoint) ? undefined : LAYER_PAGES[layer]
+  if (page === undefined) return undefined
+  return {
+    text: `### ${name}\n\nSee the [${page.title}](${page.file}#${name.toLowerCase()}).`,
+    isType: true,
+  }
+}
+
 /**
  * Returns a module's API reference: its header comment, then its values, then its types. Returns an
  * error message if the file, a declaration or a doc comment is missing.
@@ -89,7 +106,8 @@ export const apiOf = (file: string, read: Read): Either<string, string> => {
   const [first = ''] = /^\/\*\*[^]*?\*\//.exec(text) ?? []
   const entries: Entry[] = []
   for (const exported of exportsOf(file, parseTypeScript(text))) {
-    const entry = entryOf(exported, read)
+    const link = linkOf(file, exported)
+    const entry = link === undefined ? entryOf(exported, read) : right(link)
     if (isLeft(entry)) return entry
     entries.push(entry.right)
   }

@@ -6,7 +6,7 @@
  *   <!-- pair with PreVote: TermComesFirst; IsOfNoTerm -->         ...   <!-- /pair -->
  *   <!-- api src/raft/Raft.ts -->                                  ...   <!-- /api -->
  *   <!-- deviations PRINCIPLE -->                                  ...   <!-- /deviations -->
- *   <!-- bounds safety -->                                         ...   <!-- /bounds -->
+ *   <!-- bounds -->                                                ...   <!-- /bounds -->
  *   <!-- goals examples -->                                        ...   <!-- /goals -->
  *   <!-- run: raft-conformance check traces/x.ndjson -->           ...   <!-- /run -->
  *   <!-- run exit=1: raft-conformance check broken.ndjson -->      ...   <!-- /run -->
@@ -14,7 +14,7 @@
  *
  * `region` quotes source code, `pair` shows definitions in both TLA+ and TypeScript (see Pair.ts),
  * and `api` inserts an API reference. `deviations` lists those of one principle, and `bounds` the
- * bounds of the models in a directory. `goals` inserts the `examples` or the `actions` for the goals of
+ * bounds of the models. `goals` inserts the `examples` or the `actions` for the goals of
  * `generate`. `run` shows a command and its output, and `run unseen` only the output.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
@@ -25,7 +25,7 @@ import {
 } from '../../src/check/principles/Deviations.ts'
 import { apiOf } from './Api.ts'
 import { boundsTable } from './Bounds.ts'
-import { goalActions, goalExamples, situationTraces } from './Goals.ts'
+import { goalActions, goalExamples } from './Goals.ts'
 import { type Pair, type PairSources, pairText, parsePair } from './Pair.ts'
 import { extractRegion, fenced } from './Region.ts'
 
@@ -47,7 +47,7 @@ type Block =
   | { readonly _tag: 'Pair'; readonly pair: Pair }
   | { readonly _tag: 'Api'; readonly file: string }
   | { readonly _tag: 'Deviations'; readonly principle: number }
-  | { readonly _tag: 'Bounds'; readonly directory: string }
+  | { readonly _tag: 'Bounds' }
   | { readonly _tag: 'Goals'; readonly text: () => string }
   | {
       readonly _tag: 'Run'
@@ -58,7 +58,6 @@ type Block =
 
 const REGION = /^<!-- region (\S+) (.+?) -->$/
 const API = /^<!-- api (\S+) -->$/
-const BOUNDS = /^<!-- bounds (conformance|safety|random) -->$/
 const RUN = /^<!-- run(?: exit=(\d+))?( unseen)?: (.+?) -->$/
 const CLOSE = {
   Region: '<!-- /region -->',
@@ -82,9 +81,9 @@ const LANGUAGES: Readonly<Record<string, string>> = {
 }
 
 const FIXED_BLOCKS = new Map<string, Block>([
+  ['<!-- bounds -->', { _tag: 'Bounds' }],
   ['<!-- goals actions -->', { _tag: 'Goals', text: goalActions }],
   ['<!-- goals examples -->', { _tag: 'Goals', text: goalExamples }],
-  ['<!-- goals situations -->', { _tag: 'Goals', text: situationTraces }],
 ])
 
 const blockOf = (line: string): Block | undefined => {
@@ -97,8 +96,6 @@ const blockOf = (line: string): Block | undefined => {
   if (pair !== undefined) return { _tag: 'Pair', pair }
   const api = API.exec(line)
   if (api !== null) return { _tag: 'Api', file: api[1] ?? '' }
-  const [, directory] = BOUNDS.exec(line) ?? []
-  if (directory !== undefined) return { _tag: 'Bounds', directory }
   const run = RUN.exec(line)
   if (run !== null) {
     const [, exit = 0, unseen, command = ''] = run
@@ -190,7 +187,7 @@ const expandBlock = (block: Block, sources: PageSources): Either<string, string>
     case 'Deviations':
       return right(deviationsText(block.principle))
     case 'Bounds':
-      return right(boundsTable(block.directory, sources.read))
+      return right(boundsTable(sources.read))
     case 'Goals':
       return right(block.text())
     case 'Run':

@@ -1,4 +1,4 @@
-/** Keeps a faulty state machine from damaging a follower, whose entries a snapshot replaces (ADR 37). */
+/** Keeps a faulty state machine from damaging a follower, whose entries a snapshot replaces (ADR 35). */
 import * as E from 'fp-ts/lib/Either.js'
 import type { InstallSnapshotRequest } from '../raft/Message.ts'
 import type { ServerId } from '../raft/Scalars.ts'

@@ -1,6 +1,6 @@
 /**
  * Keeps a command from succeeding if its write was lost, or if its result would differ on another server or
- * after a restart (ADR 37). The result always comes from the call on the frozen state, which followers and
+ * after a restart (ADR 35). The result always comes from the call on the frozen state, which followers and
  * recovery repeat. A second call, the trial, gets a view of that state, and its result is only compared.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -15,7 +15,7 @@ import { runAtOnce } from './Steps.ts'
 const MAX_COMMAND_BYTES = 1 << 18
 
 /**
- * Ends each command whose state is reduced to what JSON stores (ADR 37). The commands in a journal of format 3
+ * Ends each command whose state is reduced to what JSON stores (ADR 35). The commands in a journal of format 3
  * were acknowledged with results that could depend on an undefined property, and must replay to those results.
  * The mark is in the log so that all servers agree on it, and is white space so that the text is still JSON.
  */

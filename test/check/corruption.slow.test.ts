@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { checkCorruptions, showMissed } from '../long/corruptions/main.ts'
+import { checkCorruptions, showMissed, showTotals } from '../long/corruptions/main.ts'
 import { partiallyLogged } from '../long/corruptions/Missed.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { createTraceChecker, validTrace } from './TestTraces.ts'
@@ -37,8 +37,11 @@ test('with partial logging, every kind of corruption fails to conform at least o
     t.true(deviates + inconclusive > 0, kind)
 })
 
-test('docs/internals/conformance.md shows the current table of missed corruptions', (t) => {
+test('missedCorruptions.txt has the output of npm run verify -- corruptions', (t) => {
+  t.is(readFileSync('test/check/missedCorruptions.txt', 'utf8'), showMissed(full, partial))
+})
+
+test('docs/internals/conformance.md has the current totals of missed corruptions', (t) => {
   const page = readFileSync('docs/internals/conformance.md', 'utf8')
-  const [, shown] = /^\$ npm run verify -- corruptions\n([^]*?)^```/m.exec(page) ?? []
-  t.is(shown, showMissed(full, partial))
+  t.is(/^The checker misses .*$/m.exec(page)?.[0], showTotals(full, partial))
 })

@@ -1,6 +1,6 @@
 /** `npm run verify -- corruptions` counts the corrupted traces that `check` accepts, by kind. */
 import process from 'node:process'
-import { plural } from '../../../src/report/Format.ts'
+import { count } from '../../../src/report/Format.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
 import { corruptions } from '../../check/corruptions.ts'
 import { createTraceChecker } from '../../check/TestTraces.ts'
@@ -40,6 +40,13 @@ export const checkCorruptions = async (): Promise<{
   }
 }
 
+const totalMissed = (counts: CountsByKind): string =>
+  `${count([...counts.values()].reduce((sum, { conforms }) => sum + conforms, 0))} of ${count(TRACES)}`
+
+/** Returns a sentence with the total numbers of missed corruptions. */
+export const showTotals = (full: CountsByKind, partial: CountsByKind): string =>
+  `The checker misses ${totalMissed(full)} corruptions in full traces, and ${totalMissed(partial)} in partial traces.`
+
 /** Formats the table of missed corruptions. */
 export const showMissed = (full: CountsByKind, partial: CountsByKind): string => {
   const kinds = [...full.keys()]
@@ -51,7 +58,7 @@ export const showMissed = (full: CountsByKind, partial: CountsByKind): string =>
     String(partial.get(kind)?.inconclusive ?? 0),
   ])
   const alwaysDetected = kinds.filter((kind) => !missed.includes(kind))
-  return `${showTable(columns, rows).join('\n')}\n\nalways detected: ${alwaysDetected.join(', ')}\n\n${plural(TRACES, 'full trace')} and ${plural(TRACES, 'partial trace')}, each with one corruption\n`
+  return `${showTable(columns, rows).join('\n')}\n\nalways detected: ${alwaysDetected.join(', ')}\n\n${showTotals(full, partial)}\n`
 }
 
 /** Prints the table of missed corruptions. Always returns exit code 0. */

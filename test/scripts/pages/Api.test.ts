@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { left, right } from 'fp-ts/lib/Either.js'
 import test from 'ava'
 import { apiOf } from '../../../scripts/pages/Api.ts'
@@ -37,6 +38,8 @@ export const half = (n: number): number => n / 2`,
   'src/Silent.ts': `/** Of silence. */
 export { nothing } from './Nothing.ts'`,
   'src/Nothing.ts': '/** Of nothing. */\nimport x from "x"\nexport const nothing = x',
+  'src/node/Node.ts': `/** Of nodes. */
+export type { ServerId } from '../raft/Scalars.ts'`,
   'src/Lost.ts': `export { half, third } from './Half.ts'`,
 }
 
@@ -78,6 +81,13 @@ test('the param, returns and throws tags become list items', (t) => {
   )
 })
 
+test('a type from a lower layer links to that layer’s page', (t) => {
+  t.deepEqual(
+    api('src/node/Node.ts'),
+    right('Of nodes.\n\n### ServerId\n\nSee the [Core API](core-api.md#serverid).'),
+  )
+})
+
 test('a missing doc comment, declaration or file is an error', (t) => {
   t.deepEqual(
     api('src/Silent.ts'),
@@ -85,4 +95,11 @@ test('a missing doc comment, declaration or file is an error', (t) => {
   )
   t.deepEqual(api('src/Lost.ts'), left('src/Half.ts does not declare third'))
   t.deepEqual(api('src/None.ts'), left('src/None.ts: no such file'))
+})
+
+test('every export of the model checker has a doc comment, because its types are its reference', (t) => {
+  t.like(
+    apiOf('src/tla/Tla.ts', (file) => readFileSync(file, 'utf8')),
+    { _tag: 'Right', left: undefined },
+  )
 })
