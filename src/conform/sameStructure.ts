@@ -5,7 +5,7 @@ type Fields = Readonly<Record<string, unknown>>
  * and the order of keys does not. A key set to undefined differs from a missing key.
  *
  * This is a hot path: `conform` compares states, disks and messages after every rule that it runs. On a
- * message with two entries, `deep-eql` was measured to take about six times as long.
+ * message with entries, `deep-eql` is several times slower.
  */
 export const sameStructure = (a: unknown, b: unknown): boolean => {
   if (Object.is(a, b)) return true

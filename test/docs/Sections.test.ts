@@ -123,6 +123,8 @@ test('excerpts on the Learn Raft pages mention no option and no option-specific 
 const OTHER_PAGES = [
   'spec/README.md',
   'src/raft/README.md',
+  'traces/README.md',
+  'traces/golden/README.md',
   'traces/vectors/bugs.md',
   'traces/vectors/coverage.md',
 ]
