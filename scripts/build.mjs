@@ -11,6 +11,7 @@ import {
   mkdirSync,
   readFileSync,
   readdirSync,
+  realpathSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -18,7 +19,7 @@ import {
 import { join, relative } from 'node:path'
 import process from 'node:process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { fileURLToPath } from 'node:url'
 
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
@@ -81,7 +82,8 @@ const install = (directory) => {
   const npm = process.env.npm_execpath
   const cwd = join(root, directory)
   // With NODE_ENV=production, npm would leave out the compiler and the test runner.
-  const args = ['ci', '--include=dev']
+  // The `prepare` script would start a second build, which would wait forever for this one's lock.
+  const args = ['ci', '--include=dev', '--ignore-scripts']
   return npm?.endsWith('.js')
     ? run('installing packages', process.execPath, [npm, ...args], { cwd })
     : run('installing packages', `npm ${args.join(' ')}`, [], { cwd, shell: true })
@@ -265,10 +267,17 @@ const acquireLock = async () => {
   }
 }
 
+const NOT_GLOBALLY =
+  'npm cannot build a package while it installs it globally. Run "npm pack" on the same URL or directory, and install that tarball.'
+
 const installAndBuild = async (directories) => {
-  for (const directory of directories)
-    if (!isInstalled(directory) && !(await install(directory)))
+  for (const directory of directories) {
+    if (isInstalled(directory)) continue
+    // Given a Git URL, npm would link the global package to a clone that it then deletes, and exit with 0.
+    if (process.env.npm_config_global === 'true') return reportFailure(NOT_GLOBALLY)
+    if (!(await install(directory)))
       return reportFailure('npm ci failed. Fix the errors above and try again.')
+  }
   return (await build()) || reportFailure('The build failed. Fix the errors above and try again.')
 }
 
@@ -288,6 +297,7 @@ export const makeReady = async (directories = ['.']) => {
   return installAndBuild(directories).finally(release)
 }
 
-const isMain =
-  process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href
+// Node resolves links in a module's URL, but not in argv. GitHub's runner links a cached action's directory.
+const [, script = ''] = process.argv
+const isMain = existsSync(script) && realpathSync(script) === fileURLToPath(import.meta.url)
 if (isMain) process.exitCode = (await makeReady()) ? 0 : 2

@@ -91,6 +91,23 @@ test.serial(
   },
 )
 
+test.serial('the build runs through a link to the checkout, as in a cached action', (t) => {
+  const root = copyCheckout(t)
+  symlinkSync(root, join(root, 'linked'))
+  const { status, stderr } = node(root, 'linked/scripts/build.mjs')
+  t.is(status, 2)
+  t.regex(stderr, /^compiling \.\.\.$/m)
+})
+
+test.serial('a global installation that would need a build fails, and says what works', (t) => {
+  const root = copyCheckout(t)
+  rmSync(join(root, 'node_modules'))
+  const args = ['install', '--global', '--prefix', join(root, 'global'), '.']
+  const { status, stderr } = spawnSync('npm', args, { cwd: root, encoding: 'utf8' })
+  t.is(status, 2)
+  t.regex(stderr, /Run "npm pack" on the same URL or directory/)
+})
+
 test.serial('two first commands install once, even after an interrupted build', async (t) => {
   const root = copyCheckout(t)
   rmSync(join(root, 'node_modules'))
@@ -117,7 +134,7 @@ test.serial('two first commands install once, even after an interrupted build', 
     }),
   )
   const output = outputs.join('')
-  t.deepEqual([...(output.match(/^npm .*/gm) ?? [])], ['npm ci --include=dev'])
+  t.deepEqual([...(output.match(/^npm .*/gm) ?? [])], ['npm ci --include=dev --ignore-scripts'])
   t.regex(output, /waiting for the build in process/)
   t.is(output.match(/^compiling \.\.\.$/gm)?.length, 2, output)
 })

@@ -14,7 +14,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - run: npm ci
+      - run: npm ci --allow-git=root
       # Add a step here that runs your tests and writes their traces to raft-traces/. If each server
       # writes its own file, use one subdirectory per run.
       - run: npx --no raft-conformance check raft-traces
