@@ -1,6 +1,7 @@
 /** Validates the output paths of `check`, and removes old reports, before any trace is read. */
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
+import { findForeignFile, type OwnOutput } from '../ForeignFile.ts'
 import { isGzipName } from '../Gzip.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -11,18 +12,13 @@ const OUTPUT_OPTIONS = ['cause', 'junit', 'html'] as const
 
 const JUNIT_START = /^(<\?xml[^>]*>\s*)?<testsuite/
 const PAGE_START = /^<!doctype html>.*<meta name="generator" content="raft-conformance">/s
-/** The number of characters within which a report matches its pattern. */
-const START_LENGTH = 512
 
-/** Returns true for a report, and for an empty file unless it has the name of a trace. */
-const isReplaceable = async (file: string, chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
-  let start = ''
-  for await (const chunk of chunks) {
-    start = `${start}${new TextDecoder().decode(chunk)}`.trimStart()
-    if (start.length >= START_LENGTH) break
-  }
-  if (start === '') return !/\.(ndjson|jsonl?)$/.test(file)
-  return JUNIT_START.test(start) || PAGE_START.test(start)
+const REPORT: OwnOutput = {
+  refusal: 'a report; give the report another name',
+  recognizes: (start, file) =>
+    start === ''
+      ? !/\.(ndjson|jsonl?)$/.test(file)
+      : JUNIT_START.test(start) || PAGE_START.test(start),
 }
 
 /**
@@ -36,14 +32,9 @@ const findProtectedFile = async (
 ): Promise<Problem | undefined> => {
   if (isGzipName(file))
     return { file, message: `${option} does not compress its output; remove .gz from the name` }
-  if (!(await io.isFile(file))) return undefined
-  if (option === '--cause')
+  if (option === '--cause' && (await io.isFile(file)))
     return { file, message: 'the file already exists; remove it or choose another name' }
-  const opened = await io.openFile(file)
-  if (E.isLeft(opened)) return opened.left
-  return (await isReplaceable(file, opened.right))
-    ? undefined
-    : { file, message: 'the file exists and is not a report; give the report another name' }
+  return findForeignFile(io, [file], REPORT)
 }
 
 /**

@@ -252,7 +252,7 @@ const OPTION_LIST: readonly Option[] = [
   new Option('--seed <n>', 'random seed').argParser(integer(0)).default(DEFAULT_SETTINGS.seed),
   new Option(
     '-o, --out <path>',
-    'write to a file instead of standard output or, with --runs, to a new or empty directory',
+    'write to a file that is new, empty or written by generate or, with --runs, to a new or empty directory',
   ).argParser(outputPath),
 ]
 

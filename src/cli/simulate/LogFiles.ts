@@ -1,14 +1,31 @@
 /** Writes a simulated run to one trace file, or to one file per server. */
 import { extname } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { isSeededTraceOf, type OwnOutput } from '../ForeignFile.ts'
 import type { Io, TextSink } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
+/** The implementation that the header of a simulated trace names. */
+export const SIMULATOR = 'raft-conformance'
+
+const HISTORY_START = /^\{"client":\d+,"invoke":[\d.]+,"return":(null|[\d.]+),"operation":"/
+
+/** The files that `simulate` may replace. */
+export const SIMULATED: OwnOutput = {
+  refusal: 'a trace or history that simulate wrote; remove it or choose another name',
+  recognizes: (start) =>
+    start === '' || isSeededTraceOf(SIMULATOR, start) || HISTORY_START.test(start),
+}
+
 /** Inserts the server ID before the extension. For s1, `run.ndjson` becomes `run.s1.ndjson`. */
-export const serverLogPath = (path: string, server: string): string => {
+const serverLogPath = (path: string, server: string): string => {
   const extension = extname(path)
   return `${path.slice(0, path.length - extension.length)}.${server}${extension}`
 }
+
+/** Returns the files of a trace: none without `out`, and one for each of `servers` if they are given. */
+export const tracePaths = (out?: string, servers?: readonly string[]): readonly string[] =>
+  out === undefined ? [] : (servers?.map((id) => serverLogPath(out, id)) ?? [out])
 
 /** The approximate size of each buffered write, in characters. */
 const CHUNK_LENGTH = 1 << 16

@@ -12,8 +12,16 @@ import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/Write.ts'
 import { type ExitCode, EXIT_OK } from '../ExitCode.ts'
+import { findForeignFile } from '../ForeignFile.ts'
 import type { Io } from '../io/Io.ts'
-import { bufferedWriter, serverLogPath, withFiles, type Write } from './LogFiles.ts'
+import {
+  bufferedWriter,
+  SIMULATED,
+  SIMULATOR,
+  tracePaths,
+  withFiles,
+  type Write,
+} from './LogFiles.ts'
 import type { Problem } from '../Problem.ts'
 import { findSharedOutput } from '../SharedOutput.ts'
 import { type StatusLine, statusLine } from '../statusLine.ts'
@@ -129,7 +137,7 @@ const writeRun = async (
 ): Promise<SimulationStats> => {
   const run: Generator<SimulatedStep, SimulationStats, undefined> = simulate(config, {}, record)
   const order = perServer ? 'per-server' : 'real-time'
-  const header = completeHeaderOf(config, { name: 'raft-conformance', version }, order)
+  const header = completeHeaderOf(config, { name: SIMULATOR, version }, order)
   await write(`${headerText(header)}\n`)
   const writer = bufferedWriter(write, perServer)
   for (let steps = 1; ; steps += 1) {
@@ -242,11 +250,13 @@ const writeTo = async <A>(
   servers: readonly string[],
   run: (write: Write) => Promise<A>,
 ): Promise<E.Either<Problem, A>> => {
-  if (out === undefined) return E.right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
-  const paths = perServer ? servers.map((id) => serverLogPath(out, id)) : [out]
+  const paths = tracePaths(out, perServer ? servers : undefined)
   const traces = paths.map((path) => ['--out', path] as const)
-  const conflict = await findSharedOutput(io, [...traces, ['--history', history]])
-  if (conflict !== undefined) return E.left(conflict)
+  const problem =
+    (await findSharedOutput(io, [...traces, ['--history', history]])) ??
+    (await findForeignFile(io, paths.concat(history ?? []), SIMULATED))
+  if (problem !== undefined) return E.left(problem)
+  if (out === undefined) return E.right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
   return withFiles(io, paths, (sinks) =>
     run(async (text, server) => {
       for (const [k, sink] of sinks.entries())
@@ -426,7 +436,11 @@ const TIMES: readonly Option[] = [
 export const simulateCommand: Subcommand = (io, finish) =>
   [...CLUSTER, ...WORKLOAD, ...FAULTS, ...TIMES]
     .reduce((command, one) => command.addOption(one), subcommand(help))
-    .option('-o, --out <file>', 'write the trace to a file instead of standard output', outputPath)
+    .option(
+      '-o, --out <file>',
+      'write the trace to a file, which must be new, empty or written by simulate',
+      outputPath,
+    )
     .addOption(
       new Option(
         '--per-server',

@@ -142,16 +142,17 @@ for (const [title, goal, column, message] of [
 
 test('an unreached goal is inconclusive, reports progress, and keeps an old trace', async (t) => {
   let time = 0
+  const { stdout: old } = await generate(['--steps', '1'])
   const { code, stdout, stderr, files } = await generate(
     ['--steps', '1', '--goal', 'currentTerm["s1"] > 1', '-o', 'old.ndjson', '--json'],
-    { 'old.ndjson': 'old' },
+    { 'old.ndjson': old },
     { now: () => (time += 20) },
   )
   t.is(code, 3)
   t.regex(stderr, /^searching: 250 of at most 500 runs for the goal\n/)
   t.regex(stderr, /not reached in 500 random runs of up to 1 step.*\nIt may be unreachable/)
   t.like(JSON.parse(stdout), { verdict: 'inconclusive', runs: 500 })
-  t.is(files.get('old.ndjson'), 'old')
+  t.is(files.get('old.ndjson'), old)
 })
 
 test('a string that the model lacks gets a warning, and a server without quotes a hint', async (t) => {
