@@ -219,7 +219,9 @@ test('a panic in init is a finding, and has a replay command but no trace', asyn
   t.regex(stdout, /: 1 finding after 2 random runs\n/)
   t.regex(stdout, /^init: crash: Error: an assertion failed\n/)
   t.true(
-    stdout.includes(`Replay it: echo '{"init":{"servers":["s1"],"options":[]}}' | sh -c core\n`),
+    stdout.includes(
+      `Replay it: printf '%s\\n' '{"init":{"servers":["s1"],"options":[]}}' | sh -c core\n`,
+    ),
     stdout,
   )
 })
