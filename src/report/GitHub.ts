@@ -45,35 +45,52 @@ const commandOf = ({ level, title, path, line, text }: Annotation): string => {
   return `::${level} ${properties.join(',')}::${escapeData(truncate(text, ANNOTATION_LIMITS))}\n`
 }
 
-/**
- * Returns the workflow command that annotates a trace, including a trailing newline. The annotation
- * is a warning for an inconclusive or empty trace and an error otherwise. Returns '' if the trace passed.
- *
- * @param path the trace's path in the repository, or undefined for standard input
- */
-export const annotationOf = (outcome: TraceOutcome, path: string | undefined): string => {
-  const { verdict, line, text } = outcome
+/** Returns a file's path in the repository, or undefined for standard input. */
+type PathOf = (file: string) => string | undefined
+
+const verdictAnnotation = (
+  { verdict, file, line, text }: TraceOutcome,
+  pathOf: PathOf,
+): Annotation => {
   const level = verdict === 'inconclusive' || verdict === 'empty' ? 'warning' : 'error'
-  return verdict === 'passed' ? '' : commandOf({ level, title: verdict, path, line, text })
+  return { level, title: verdict, path: pathOf(file), line, text }
 }
 
-/**
- * Returns the workflow commands for a trace's first progress warnings, or '' if it has none.
- *
- * @param pathOf returns a file's path in the repository, or undefined for standard input
- */
-export const progressAnnotationsOf = (
+const progressAnnotations = (
   { warnings = [] }: TraceOutcome,
-  pathOf: (file: string) => string | undefined,
-): string =>
-  warnings
-    .slice(0, MAX_SHOWN_WARNINGS)
-    .map((warning) => {
-      const { file, line } = warning.since
-      const text = showProgressWarning(warning)
-      return commandOf({ level: 'warning', title: 'stuck', path: pathOf(file), line, text })
-    })
-    .join('')
+  pathOf: PathOf,
+): readonly Annotation[] =>
+  warnings.slice(0, MAX_SHOWN_WARNINGS).map((warning) => {
+    const { file, line } = warning.since
+    const text = showProgressWarning(warning)
+    return { level: 'warning', title: 'stuck', path: pathOf(file), line, text }
+  })
+
+/** The runner keeps this many errors and this many warnings of a step, and drops the later ones. */
+const MAX_ANNOTATIONS = 10
+
+/**
+ * Returns the workflow commands that annotate the traces, each with a trailing newline, most serious
+ * first. A failed or unusable trace is an error. An inconclusive trace, a stall and an empty trace are
+ * warnings, in that order. A last line counts the annotations that the runner would have dropped.
+ */
+export const annotationsOf = (outcomes: readonly TraceOutcome[], pathOf: PathOf): string => {
+  const sorted = mostSeriousFirst(outcomes)
+  const ofVerdicts = (...verdicts: readonly TraceOutcome['verdict'][]): readonly Annotation[] =>
+    sorted
+      .filter(({ verdict }) => verdicts.includes(verdict))
+      .map((outcome) => verdictAnnotation(outcome, pathOf))
+  const errors = ofVerdicts('failed', 'unusable')
+  const warnings = [
+    ...ofVerdicts('inconclusive'),
+    ...sorted.flatMap((outcome) => progressAnnotations(outcome, pathOf)),
+    ...ofVerdicts('empty'),
+  ]
+  const kept = [errors, warnings].flatMap((level) => level.slice(0, MAX_ANNOTATIONS))
+  const omitted = errors.length + warnings.length - kept.length
+  const notice = `${plural(omitted, 'more result')} not annotated, because GitHub shows only ${MAX_ANNOTATIONS} errors and ${MAX_ANNOTATIONS} warnings\n`
+  return kept.map(commandOf).join('') + (omitted > 0 ? notice : '')
+}
 
 /** Escapes a string so that Markdown renders it literally. */
 const escapeMarkdown = (text: string): string =>

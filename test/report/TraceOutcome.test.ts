@@ -1,5 +1,5 @@
 import test from 'ava'
-import { annotationOf, summaryOf } from '../../src/report/GitHub.ts'
+import { annotationsOf, summaryOf } from '../../src/report/GitHub.ts'
 import { junitOf } from '../../src/report/Junit.ts'
 import { outcomeOf, unusable, type TraceOutcome } from '../../src/report/TraceOutcome.ts'
 import { RUNS, traceOf } from '../cli/check/RunCheck.ts'
@@ -48,6 +48,9 @@ test('in JUnit XML, a failed trace is a failure and an inconclusive or unusable 
   ])
 })
 
+const annotationOf = (outcome: TraceOutcome, path: string | undefined) =>
+  annotationsOf([outcome], () => path)
+
 test('an annotation includes the location and escapes special characters', (t) => {
   const outcome: TraceOutcome = { ...failed, text: ['a%b\r', 'c::d,e'] }
   t.is(
@@ -70,6 +73,26 @@ test('an inconclusive trace is annotated as a warning, and standard input has no
 test('an annotation truncates a long explanation', (t) => {
   const text = Array.from({ length: 20 }, () => 'x'.repeat(1_000_000))
   t.true(annotationOf({ ...failed, text }, undefined).length < 5_000)
+})
+
+test('only the ten most serious errors and warnings are annotated, and the rest are counted', (t) => {
+  const empty: TraceOutcome = { ...inconclusive, verdict: 'empty' }
+  const many = (outcome: TraceOutcome) => Array.from({ length: 9 }, () => outcome)
+  const outcomes = [empty, broken, passed, inconclusive, failed].flatMap(many)
+  const lines = annotationsOf(outcomes, () => undefined).split('\n')
+  t.deepEqual(
+    lines.slice(0, 20).map((line) => /^::(\w+) .*?%3A (\w+)::/.exec(line)?.slice(1).join(' ')),
+    [
+      ...many(failed).map(() => 'error failed'),
+      'error unusable',
+      ...many(inconclusive).map(() => 'warning inconclusive'),
+      'warning empty',
+    ],
+  )
+  t.deepEqual(lines.slice(20), [
+    '16 more results not annotated, because GitHub shows only 10 errors and 10 warnings',
+    '',
+  ])
 })
 
 test('the job summary counts the verdicts and lists failures first', (t) => {

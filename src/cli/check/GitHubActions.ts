@@ -1,7 +1,7 @@
 /** Publishes the results of `check` to GitHub Actions as annotations and a job summary. */
 import { relative, resolve, sep } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { annotationOf, progressAnnotationsOf, summaryOf } from '../../report/GitHub.ts'
+import { annotationsOf, summaryOf } from '../../report/GitHub.ts'
 import type { TraceOutcome } from '../../report/TraceOutcome.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -29,14 +29,7 @@ export const reportToGitHub = async (
   unmet: TraceOutcome | undefined,
 ): Promise<E.Either<Problem, void>> => {
   if (!isInGitHubActions(io)) return E.right(undefined)
-  const pathOf = (file: string) => pathInRepository(io, file)
-  const annotations = outcomes
-    .concat(unmet ?? [])
-    .map(
-      (outcome) =>
-        annotationOf(outcome, pathOf(outcome.file)) + progressAnnotationsOf(outcome, pathOf),
-    )
-  io.control(annotations.join(''))
+  io.control(annotationsOf(outcomes.concat(unmet ?? []), (file) => pathInRepository(io, file)))
   const summary = io.environment['GITHUB_STEP_SUMMARY']
   return summary === undefined || summary === ''
     ? E.right(undefined)
