@@ -72,7 +72,7 @@ test('a release publishes nothing until the executables are built', (t) => {
     )
   }
   const publishers = Object.values(jobs).filter((job) =>
-    /npm publish|gh release|site\.yml/.test(JSON.stringify(job)),
+    /npm stage publish|gh release|site\.yml/.test(JSON.stringify(job)),
   )
   t.deepEqual(publishers.map(followsBuild), [true, true, true])
 })
@@ -84,8 +84,21 @@ test('a job that has a token for npm installs and builds nothing', (t) => {
   const privileged = workflows.flatMap(({ jobs }) => Object.values(jobs)).filter(hasToken)
   const steps = JSON.stringify(privileged.map((job) => job.steps))
   t.notRegex(steps, /checkout|npx|npm (ci|install|pack|run)/)
-  t.regex(steps, /npm publish [^"]*--ignore-scripts \.\/[^"]*\.tgz/)
+  t.regex(steps, /npm stage publish [^"]*--ignore-scripts /)
 })
+
+for (const [tag, expected] of [
+  ['v0.2.0', './release.tgz'],
+  ['v0.2.0-rc.1', '--tag next ./release.tgz'],
+] as const)
+  test(`the release ${tag} is staged with ${expected}`, (t) => {
+    const step = read('release.yml').jobs['package']?.steps?.at(-1)?.run ?? ''
+    const env = { ...process.env, GITHUB_REF_NAME: tag }
+    t.is(
+      execFileSync('sh', ['-ec', `npm() { echo "$@"; }\n${step}`], { env, encoding: 'utf8' }),
+      `stage publish --provenance --access public --ignore-scripts ${expected}\n`,
+    )
+  })
 
 test("the schedule includes the proof's mutants, and can install Lean", (t) => {
   t.true(scheduled.includes('npm run verify -- proof --mutants'))

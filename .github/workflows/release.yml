@@ -1,5 +1,5 @@
-# Runs all tests and builds a standalone executable for each platform. Then publishes the npm package with
-# provenance, the executables and the site. RELEASING.md lists the steps that come before and after.
+# Runs all tests and builds a standalone executable for each platform. Then stages the npm package with
+# provenance, and publishes the executables and the site. RELEASING.md lists the steps that come before and after.
 name: release
 on:
   release:
@@ -59,7 +59,7 @@ jobs:
           path: raft-conformance-*.tgz
           if-no-files-found: error
 
-  # A version on npm cannot be replaced, so publish it only once every executable has been built.
+  # A version on npm cannot be replaced, so stage it only once every executable has been built.
   package:
     needs: pack
     runs-on: ubuntu-latest
@@ -67,7 +67,7 @@ jobs:
     permissions:
       id-token: write
     steps:
-      # Node 24 comes with npm 11, which trusted publishing needs.
+      # Staged publishing needs npm 11.15 or later, which the latest Node 24 has.
       - uses: actions/setup-node@v6
         with:
           node-version: 24
@@ -83,13 +83,16 @@ jobs:
       - run: >-
           NODE_PATH="$(npm root --global)/npm/node_modules" node -e
           'require("pacote").manifest("./release.tgz").then((it) => process.exit(it.publishConfig ? 1 : 0))'
-      # npm can trust this workflow only once the package exists, so the first release needs a token.
+      # npm can trust this workflow only once the package exists, so the first release needs a stage-only token.
       - env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
           registry=$(npm config get registry)
           test -z "$NPM_TOKEN" || npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-      - run: npm publish --provenance --access public --ignore-scripts ./release.tgz
+      # npm refuses a prerelease without a tag. An explicit `latest` would let an older version take that tag.
+      - run: |
+          case $GITHUB_REF_NAME in *-*) set -- --tag next ;; esac
+          npm stage publish --provenance --access public --ignore-scripts "$@" ./release.tgz
 
   site:
     needs: package
