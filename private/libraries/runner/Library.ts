@@ -1,6 +1,6 @@
 /**
- * Describes a Raft library under test. The strings in a description are Markdown, and appear in the
- * pages of `docs/results`. Only `bugs` and `accepted` may describe a bug that is not public.
+ * Describes a Raft library under test. The strings in a description are Markdown. The pages of
+ * `docs/results` quote the public bugs, and summarize the `restrictions`.
  */
 import type { ProcessResult } from '../../../scripts/running/Process.ts'
 import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'

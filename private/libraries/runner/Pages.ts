@@ -1,8 +1,7 @@
 /** Generates the parts of the results pages that lie between `<!-- NAME -->` and `<!-- /NAME -->`. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { anchorOf } from '../../../scripts/site/Links.ts'
 import type { ActionName } from '../../../src/raft/Actions.ts'
-import { count, plural } from '../../../src/report/Format.ts'
+import { plural } from '../../../src/report/Format.ts'
 import { LIBRARIES } from './Libraries.ts'
 import type { Library, LibraryBug, LibraryFeature } from './Library.ts'
 import {
@@ -49,7 +48,7 @@ const featureCell = ({ library, results }: MeasuredLibrary, column: FeatureColum
     column.counts === 'reads'
       ? results.reads
       : column.counts.reduce((sum, action) => sum + (results.actions[action] ?? 0), 0)
-  if (steps >= MIN_STEPS) return count(steps)
+  if (steps >= MIN_STEPS) return '✓'
   if (steps > 0) return `⚠️ only ${steps}`
   return column.options?.every((option) => option in library.lacks) === true ? '–' : '⚠️ not tested'
 }
@@ -110,44 +109,17 @@ const galleryCell = ({ library, results }: MeasuredLibrary): string => {
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
   [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 
+/** Omits the numbers of runs and events, which change with the speed of the machine and of the checker. */
 const summaryRow = (measured: MeasuredLibrary): readonly string[] => {
-  const { name, language, version, released } = measured.library
-  const { runs, events, inconclusive } = measured.results
-  const open = inconclusive === 0 ? '' : ` (${count(inconclusive)} inconclusive)`
+  const { name, url, language, version, released } = measured.library
   return [
-    `[${name}](#${anchorOf(name)})`,
+    `[${name}](${url})`,
     language,
     version,
     released,
     ...findingsCells(measured.library),
-    `${count(runs)}${open}`,
-    count(events),
     galleryCell(measured),
   ]
-}
-
-/** Returns one list item per reason, which names everything that has this reason. */
-const itemsByReason = (reasons: Readonly<Record<string, string>> = {}): readonly string[] =>
-  [...new Set(Object.values(reasons))].map((reason) => {
-    const names = Object.keys(reasons).filter((name) => reasons[name] === reason)
-    return `${names.map((name) => `\`${name}\``).join(', ')}: ${reason}`
-  })
-
-const list = (title: string, items: readonly string[]): readonly string[] =>
-  items.length === 0 ? [] : [`**${title}**`, items.map((item) => `- ${item}`).join('\n')]
-
-const harnessSection = (library: Library): string => {
-  const { name, url, harness, restrictions, accepted, lacks, alwaysUses } = library
-  // The reason why a deviation is harmless often names the case in which it is not.
-  const deviations = library.bugs.every(({ isPublic }) => isPublic) ? accepted : {}
-  return [
-    `### ${name}`,
-    `[Library](${url}). ${harness}`,
-    ...list('Restrictions', restrictions),
-    ...list('Accepted deviations', itemsByReason(deviations)),
-    ...list('Features that the library lacks', itemsByReason(lacks)),
-    ...list('Options that are always on', itemsByReason(alwaysUses)),
-  ].join('\n\n')
 }
 
 const IMPACTS = { safety: 'Safety bug', other: 'Other bug', none: 'Not a bug (no observed harm)' }
@@ -199,16 +171,13 @@ export const generatedParts = (
   const release = ['Library', 'Language', 'Version', 'Released']
   return {
     headline: headline(libraries),
-    summary: block(
-      table([...release, 'Bugs', 'Not counted', 'Runs', 'Events', 'Gallery'], all.map(summaryRow)),
-    ),
+    summary: block(table([...release, 'Bugs', 'Not counted', 'Gallery'], all.map(summaryRow))),
     features: block(
       table(
         ['Library', ...COLUMNS.map(({ title }) => title)],
         all.map((each) => [each.library.name, ...COLUMNS.map((it) => featureCell(each, it))]),
       ),
     ),
-    harnesses: block(...libraries.map(harnessSection)),
     counts: block(
       table(['Library', ...Object.values(GROUPS)], [...libraries, total].map(countsRow)),
     ),

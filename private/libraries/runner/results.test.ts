@@ -29,12 +29,12 @@ const clean: LibraryResults = {
 const lastRowOf = (part: string, library: Library, results = clean): string =>
   generatedParts([{ library, results }])[part]?.trim().split('\n').at(-1) ?? ''
 
-test('a feature is counted, rare, untested, or missing from the library', (t) => {
+test('a feature is tested, rare, untested, or missing from the library', (t) => {
   const library = { ...toy, lacks: { PreVote: 'It has none.', JointConsensus: 'It has none.' } }
   const actions = { BecomeLeader: 20, AdvanceCommitIndex: 1500, Restart: 19 }
   t.is(
     lastRowOf('features', library, { ...clean, actions }),
-    '| toy | 20 | 1,500 | ⚠️ only 19 | ⚠️ not tested | ⚠️ not tested | – | ⚠️ not tested | ⚠️ not tested |',
+    '| toy | ✓ | ✓ | ⚠️ only 19 | ⚠️ not tested | ⚠️ not tested | – | ⚠️ not tested | ⚠️ not tested |',
   )
 })
 
@@ -42,7 +42,7 @@ test('a read counts once if it is a step of the specification, or was checked fo
   const freshness = { status: 'violated', held: 30, unknown: 9, violated: 1 } as const
   t.is(checkedReads({ actions: {}, freshness }), 31)
   t.is(checkedReads({ actions: { ServeRead: 20, ServeLeaseRead: 15 }, freshness }), 35)
-  t.regex(lastRowOf('features', toy, { ...clean, reads: 31 }), /\| 31 \|$/)
+  t.regex(lastRowOf('features', toy, { ...clean, reads: 31 }), /\| ✓ \|$/)
 })
 
 test('the headline counts only current bugs that the tool found', (t) => {
@@ -71,7 +71,6 @@ test('only the private table describes a bug until it is public', (t) => {
   t.deepEqual(partsWith(forgetsVote.title, false), ['all-findings'])
   t.deepEqual(partsWith(forgetsVote.title, true), ['public-bugs', 'all-findings'])
   t.deepEqual(partsWith('A hint.', false), [])
-  t.deepEqual(partsWith('A hint.', true), ['harnesses'])
 })
 
 test('a public bug links to its upstream source, and only a newer release can lack a bug', (t) => {
@@ -143,6 +142,12 @@ test('the results pages match the descriptions and the saved results', (t) => {
     t.is(withResults(page, measured), page, 'run npm run verify -- results')
     t.not(withResults(page, []), page)
   }
+})
+
+test('the results page has a row with the restrictions of each library', (t) => {
+  const page = readFileSync('docs/results/implementations.md', 'utf8')
+  const [, restrictions = ''] = page.split('| Library | Not tested |')
+  for (const { name } of LIBRARIES) t.true(restrictions.includes(`\n| ${name} | `), name)
 })
 
 for (const { library, results } of measured)
