@@ -63,7 +63,7 @@ const withLocation = (error: unknown, span: Span | undefined): unknown => {
 }
 
 /** The maximum size of a set that is enumerated, which is TLC's default. */
-const MAX_SET_SIZE = 1_000_000
+export const MAX_SET_SIZE = 1_000_000
 
 export const createBase = (interner: Interner): Base => {
   const spans: Span[] = []

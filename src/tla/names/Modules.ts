@@ -19,7 +19,7 @@ export interface ModuleText extends SourceText {
 export type ReadModule = (name: string) => ModuleText | undefined
 
 export interface Modules {
-  /** Returns the parsed module, or undefined if it is not found or `maximumModules` is reached. */
+  /** Returns the parsed module, or undefined if it is not found. Throws a TlaError beyond `maximumModules`. */
   readonly find: (name: string) => ModuleSyntax | undefined
   readonly root: (name: string) => ModuleSyntax
   /** The source text of each loaded file, with tabs expanded so that columns match spans. */
@@ -65,8 +65,13 @@ export const modulesOf = (grammar: Grammar | undefined, read: ReadModule): Modul
   const find = (name: string): ModuleSyntax | undefined => {
     const module = known.get(name)
     if (module !== undefined) return module
-    const source = known.size < maximumModules ? (read(name) ?? findInRootFile(name)) : undefined
+    const source = read(name) ?? findInRootFile(name)
     if (source === undefined) return undefined
+    if (known.size >= maximumModules)
+      throw new TlaError({
+        code: 'TLA005',
+        message: `Loading \`${name}\` exceeds the limit of ${String(maximumModules)} modules.`,
+      })
     if (!sources.has(source.file)) sources.set(source.file, expandTabs(source.text))
     const parsed = checkName(source.syntax ?? parse(grammar, source), name)
     known.set(name, parsed)

@@ -159,6 +159,8 @@ const valueOf = (cursor: Cursor, depth: number): ConfigValue => {
   if (token.kind === 'symbol' || keywords.has(text))
     return expected(cursor, 'a number, a string, TRUE, FALSE, a model value, or a set of these')
   cursor.at += 1
+  if (token.kind === 'number' && !Number.isSafeInteger(token.value))
+    return reject(token, `${text} is too large to be represented exactly. Use a smaller number.`)
   if (token.kind === 'number') return { kind: 'Number', value: token.value }
   if (token.kind === 'string') return { kind: 'String', value: token.value }
   if (text === 'TRUE' || text === 'FALSE') return { kind: 'Boolean', value: text === 'TRUE' }
@@ -183,6 +185,11 @@ const qualifier = (cursor: Cursor): Name | undefined => {
 
 const constant = (cursor: Cursor, draft: Draft): void => {
   const lhs = name(cursor, 'a constant')
+  if (nextIs(cursor, '('))
+    reject(
+      symbol(cursor, '('),
+      `Assigning \`${lhs.text}\` a value for particular arguments is not supported, although TLC allows it. Define an operator such as \`MC${lhs.text}\` in the module, and write \`${lhs.text} <- MC${lhs.text}\`.`,
+    )
   const assigned = nextIs(cursor, '=')
   if (!assigned && !nextIs(cursor, '<-'))
     return expected(cursor, '`=` and a value, or `<-` and an operator')

@@ -1,3 +1,4 @@
+import { describeHidden, NOT_UTF8, REPLACEMENT } from './Characters.ts'
 import { TlaError } from './Diagnostic.ts'
 import { maximumTextLength } from './Limits.ts'
 import { stringValue } from './Literals.ts'
@@ -20,12 +21,16 @@ const reject = (span: Span, message: string): never => {
 }
 
 const tokenOf = (text: string, groups: Readonly<Record<string, string>>, span: Span): Token => {
+  if (text.includes(REPLACEMENT)) return reject(span, NOT_UTF8)
   if (groups['string'] !== undefined)
     return { kind: 'string', text, value: stringValue(text), span }
   if (groups['number'] !== undefined) return { kind: 'number', text, value: Number(text), span }
   if (groups['word'] !== undefined) return { kind: 'word', text, span }
   if (groups['symbol'] !== undefined) return { kind: 'symbol', text, span }
-  return reject(span, `Unexpected character \`${text}\` in the configuration file.`)
+  return reject(
+    span,
+    describeHidden(text) ?? `Unexpected character \`${text}\` in the configuration file.`,
+  )
 }
 
 /**

@@ -5,6 +5,7 @@
 import { Language, Parser } from 'web-tree-sitter'
 import type { Tree, TreeCursor } from 'web-tree-sitter'
 import type { CstNode } from './Cst.ts'
+import { findHiddenCharacter } from './Characters.ts'
 import { TlaError } from './Diagnostic.ts'
 import { defaultParseTimeoutMs } from './Limits.ts'
 import type { SourceText } from './Span.ts'
@@ -167,6 +168,8 @@ export const loadGrammar = async (
     } finally {
       tree.delete()
     }
+    const hidden = findHiddenCharacter(source)
+    if (hidden !== undefined) throw hidden
     const failures = findParseFailures(parser, source.text)
     throw syntaxError(source, failures, (state) => expectedIn(language, state))
   }

@@ -11,7 +11,7 @@ const reserved: ReadonlySet<string> = new Set(
 )
 
 /** The largest integer that TLC supports. TLC also rejects larger literals. */
-const maximumNumber = 2_147_483_647
+export const maximumNumber = 2_147_483_647
 
 /** Returns the name in an identifier node. Throws a TlaError if it is a reserved word. */
 export const nameOf = (node: CstNode): Name => {

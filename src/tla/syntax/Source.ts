@@ -5,6 +5,7 @@
  * SANY, the standard TLA+ parser, ignores the replaced text. The tree-sitter grammar would instead
  * parse PlusCal inside comments and fail on quotation marks in prose.
  */
+import { findHiddenCharacter, NOT_UTF8, REPLACEMENT } from './Characters.ts'
 import { TlaError } from './Diagnostic.ts'
 import { maximumTextLength } from './Limits.ts'
 import { checkNesting } from './Nesting.ts'
@@ -12,10 +13,10 @@ import { spanAt } from './Span.ts'
 import type { SourceText } from './Span.ts'
 
 /**
- * Converts CRLF to LF and expands tabs to spaces. Tab stops are eight columns apart, as in SANY.
+ * Converts CRLF and CR to LF, and expands tabs to spaces. Tab stops are eight columns apart, as in SANY.
  */
 export const expandTabs = (text: string): string => {
-  const unix = text.replaceAll('\r\n', '\n')
+  const unix = text.replace(/\r\n?/g, '\n')
   if (!unix.includes('\t')) return unix
   const line = (row: string): string =>
     row.includes('\t')
@@ -65,6 +66,9 @@ const endOfString = (source: SourceText, start: number): number => {
   body.lastIndex = start
   body.test(source.text)
   const end = body.lastIndex
+  // Otherwise, two strings that differ only in an accented letter would be equal.
+  const invalid = source.text.slice(start, end).indexOf(REPLACEMENT)
+  if (invalid >= 0) fail('TLA004', source, start + invalid, NOT_UTF8)
   if (source.text[end] === '"') return end + 1
   return source.text[end] === '\\' && source.text[end + 1] !== '\n'
     ? fail(
@@ -130,6 +134,8 @@ export const moduleText = (source: SourceText): SourceText => {
     )
   const expanded = { file: source.file, text: expandTabs(source.text) }
   const found = header.exec(expanded.text)
+  const hidden = found === null ? findHiddenCharacter(expanded) : undefined
+  if (hidden !== undefined) throw hidden
   if (found === null)
     return fail(
       'TLA002',
