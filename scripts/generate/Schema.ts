@@ -44,7 +44,10 @@ type Compound = Extract<
 const leafSchema = (form: Leaf): JsonSchema => {
   switch (form._tag) {
     case 'Integer':
-      return { type: 'integer', minimum: form.min, maximum: form.max }
+      return {
+        type: 'integer',
+        ...(form.max < Infinity && { minimum: form.min, maximum: form.max }),
+      }
     case 'String':
       return { type: 'string', minLength: form.min }
     case 'Boolean':

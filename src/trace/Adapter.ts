@@ -23,7 +23,7 @@ import {
 } from './Codec.ts'
 import { decodeReported, decodeValue, show } from './explain.ts'
 import type { NumericConstantName } from './NumericConstants.ts'
-import { ObservedMessage, ObservedState } from './Observed.ts'
+import { MAX_ITEMS, ObservedMessage, ObservedState } from './Observed.ts'
 import { parseJson } from './Json.ts'
 import {
   ACTIONS,
@@ -178,7 +178,7 @@ interface RawStepResponse extends Omit<StepResponse, 'sent'> {
 
 const StepResponse = closed<RawStepResponse>('a step response', {
   state: required(ObservedState),
-  sent: required(list(anything)),
+  sent: required(list(anything, { max: MAX_ITEMS })),
   executed: optional(nullable(text('a command (a string)'))),
   digest: optional(text('a digest (a string)')),
   reads: optional(ReadMarks),

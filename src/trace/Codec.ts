@@ -50,6 +50,18 @@ export interface Codec<A, F extends Form = Form> extends t.Decoder<unknown, A> {
   readonly form: F
 }
 
+/** The errors that have their own advice. Any other error is a wrong value. */
+export type FaultKind = 'UnknownKey' | 'MissingKey' | 'ExclusiveKeys' | 'TooManyItems'
+
+export interface CodecError extends t.ValidationError {
+  readonly kind?: FaultKind
+}
+
+const fault = (kind: FaultKind, value: unknown, context: t.Context, message: string) => {
+  const error: CodecError = { kind, value, context, message }
+  return t.failures<never>([error])
+}
+
 type Explain = (value: unknown, context: t.Context) => t.Validation<never>
 
 const codec = <A, F extends Form>(
@@ -76,11 +88,13 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
 /** Accepts integers from `min` to `max`, inclusive. */
 export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): Codec<number> =>
   codec(
-    `an integer from ${min} to ${max}`,
+    max < Infinity ? `an integer from ${min} to ${max}` : 'an integer',
     { _tag: 'Integer', min, max },
     (value): value is number =>
       typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max,
   )
+
+export const anyInteger = integer(-Infinity, Infinity)
 
 export const text = (expected: string, min = 0): Codec<string> =>
   codec(
@@ -135,7 +149,7 @@ export const list = <A>(of: Codec<A>, bounds: Partial<ListBounds> = {}) => {
   const withinBounds = (value: readonly unknown[]): boolean =>
     value.length >= min && value.length <= max && (!unique || new Set(value).size === value.length)
   const array = min > 0 ? 'a non-empty array' : 'an array'
-  const items = `${max < Infinity ? `at most ${max} ` : ''}${unique ? 'distinct ' : ''}items`
+  const items = unique ? 'distinct items' : 'items'
   return codec(
     `${array} of ${items}, each ${of.name}`,
     { _tag: 'List', of: of.form, min, max, unique },
@@ -143,6 +157,13 @@ export const list = <A>(of: Codec<A>, bounds: Partial<ListBounds> = {}) => {
       Array.isArray(value) && withinBounds(value) && value.every(of.is),
     (value, context) => {
       if (!Array.isArray(value)) return t.failure(value, context)
+      if (value.length > max)
+        return fault(
+          'TooManyItems',
+          value,
+          context,
+          `has ${value.length} items, expected at most ${max}`,
+        )
       const at = value.findIndex((item) => !fits(of, item))
       return at < 0 ? t.failure(value, context) : validateChild(`${at}`, of, value[at], context)
     },
@@ -170,7 +191,7 @@ export const dictionary = <A>(keys: string, of: Codec<A>): Codec<Readonly<Record
   )
 
 /** Limits nesting so that serializing the value again cannot overflow the stack. */
-const MAX_DEPTH = 100
+export const MAX_DEPTH = 100
 
 const isNestedWithin = (levels: number, value: unknown): boolean =>
   typeof value !== 'object' ||
@@ -212,7 +233,8 @@ const explainClosed =
     for (const [key, item] of Object.entries(value)) {
       const field = fields.get(key)
       if (field === undefined)
-        return t.failure(
+        return fault(
+          'UnknownKey',
           item,
           context,
           `has the unknown key ${JSON.stringify(key)}, expected one of ${[...fields.keys()].join(', ')}`,
@@ -221,13 +243,19 @@ const explainClosed =
     }
     for (const [key, field] of fields)
       if (!field.optional && !Object.hasOwn(value, key))
-        return t.failure(
+        return fault(
+          'MissingKey',
           undefined,
           t.appendContext(context, key, field.codec),
           `is missing, expected ${field.codec.name}`,
         )
     const given = atMostOne.filter((key) => Object.hasOwn(value, key))
-    return t.failure(value, context, `has both ${given.join(' and ')}, expected only one`)
+    return fault(
+      'ExclusiveKeys',
+      value,
+      context,
+      `has both ${given.join(' and ')}, expected only one`,
+    )
   }
 
 /**

@@ -16,8 +16,7 @@ interface Reopenable<Problem> {
 }
 
 /** Returns true if the bytes begin with the signature of gzip (RFC 1952). */
-export const startsAsGzip = (bytes: ArrayLike<number>): boolean =>
-  bytes[0] === 0x1f && bytes[1] === 0x8b
+const startsAsGzip = (bytes: ArrayLike<number>): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b
 
 const isCompressed = async (chunks: AsyncIterable<Uint8Array>): Promise<boolean> => {
   const start: number[] = []

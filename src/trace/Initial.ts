@@ -57,7 +57,7 @@ const missing = ([{ servers, options = [] }, id, state]: Declaration): readonly 
 /**
  * Limits a snapshot's last index, because the checker allocates a placeholder per compacted entry.
  */
-const MAX_SNAPSHOT_INDEX = 1_000_000
+export const MAX_SNAPSHOT_INDEX = 1_000_000
 
 const snapshotOf = ({
   snapshot = {},

@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
+import { syntaxErrorAt } from './JsonSyntax.ts'
 
 const QUOTE = 0x22
 
@@ -88,6 +89,23 @@ export const jsonValue = (text: string): unknown => {
   }
 }
 
+/** The number of characters that a message shows before a syntax error. */
+const CONTEXT_LENGTH = 20
+
+/** Names a character by its code point unless it is visible ASCII, because it may look like a space. */
+const showCharacter = (code: number): string =>
+  code > 0x20 && code < 0x7f
+    ? show(String.fromCodePoint(code))
+    : `U+${code.toString(16).toUpperCase().padStart(4, '0')}`
+
+const describeSyntaxError = (text: string): string => {
+  const at = syntaxErrorAt(text)
+  const code = text.codePointAt(at)
+  const excerpt = at > CONTEXT_LENGTH ? `...${text.slice(at - CONTEXT_LENGTH)}` : text
+  const found = code === undefined ? 'end' : showCharacter(code)
+  return `invalid JSON: ${show(excerpt)} has an unexpected ${found} at column ${at + 1}`
+}
+
 /**
  * Parses JSON. Returns an error message for invalid syntax or a duplicate key, for which JSON.parse
  * would silently keep the last value. The search for duplicates is slow, so it runs only if `text`
@@ -100,7 +118,7 @@ export const parseJson = (
   expected = 'one JSON object',
 ): E.Either<string, unknown> => {
   const value = jsonValue(text)
-  if (value === undefined) return E.left(`invalid JSON: ${show(text)}, expected ${expected}`)
+  if (value === undefined) return E.left(`${describeSyntaxError(text)}, expected ${expected}`)
   const repeated = maxKeyCount(text) > countKeys(value) ? repeatedKey(text) : undefined
   return repeated === undefined
     ? E.right(value)

@@ -1,6 +1,7 @@
 /** Splits a stream of UTF-8 chunks into numbered lines, yielding them in batches. */
 import * as E from 'fp-ts/lib/Either.js'
-import { jsonValue } from './Json.ts'
+import { isTorn, withoutTrailingZeros } from './LineDamage.ts'
+import { decodeLines, NEWLINE } from './Utf8.ts'
 
 /**
  * An error in a trace file. Where possible, the message gives the actual input, the expected input,
@@ -33,43 +34,11 @@ export interface NumberedText {
   /** The 1-based line number. */
   readonly number: number
   readonly text: string
+  /** Set for a last line that has no newline. */
+  readonly isUnterminated?: true
 }
 
-const NEWLINE = 0x0a
 const BYTE_ORDER_MARK = /^\ufeff/
-
-const decoder = () => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-const utf8 = decoder()
-
-/**
- * Decodes one line at a time, which is slower but locates the first line that is not valid UTF-8.
- */
-const lineByLine = (bytes: Uint8Array): E.Either<string, string> => {
-  const lines: string[] = []
-  for (let start = 0, end = 0; start < bytes.length; start = end) {
-    end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length
-    try {
-      lines.push(decoder().decode(bytes.subarray(start, end), { stream: true }))
-    } catch {
-      return E.left(lines.join(''))
-    }
-  }
-  return E.right(lines.join(''))
-}
-
-/**
- * Decodes UTF-8, dropping an incomplete character at the end. If the bytes are invalid, returns
- * `left` with the text that precedes the first invalid line.
- */
-export const decodeUtf8 = (bytes: Uint8Array): E.Either<string, string> => {
-  try {
-    return E.right(utf8.decode(bytes))
-  } catch {
-    return lineByLine(bytes)
-  }
-}
-
-export const notUtf8 = 'invalid UTF-8; convert the file to UTF-8, or fix the program that writes it'
 
 /**
  * The preferred size of a batch in bytes. The strings and objects of a small batch stay in the CPU
@@ -139,15 +108,32 @@ const numbered = (texts: readonly string[], from: number, maxLength: number) => 
   const lines: NumberedText[] = []
   for (let k = 0; k < (excess < 0 ? texts.length : excess); k++) {
     const text = texts[k] ?? ''
-    if (text.startsWith('{') || /\S/.test(text)) lines.push({ number: from + k, text })
+    if (text.startsWith('{')) lines.push({ number: from + k, text })
+    // Concatenated files can each have a byte order mark.
+    else if (/\S/.test(text))
+      lines.push({ number: from + k, text: text.replace(BYTE_ORDER_MARK, '') })
   }
   return excess < 0 ? { lines } : { lines, problem: tooLong(from + excess, maxLength) }
 }
 
+/** Returns the last batch of a file whose last line has no newline. */
+const lastBatch = (
+  lines: readonly NumberedText[],
+  { number, text: whole }: NumberedText,
+): Lines<NumberedText> => {
+  const text = withoutTrailingZeros(whole)
+  if (text.trim() === '' || isTorn(text)) return E.right({ lines, tornLine: number })
+  return E.right({
+    lines: [...lines, { number, text, isUnterminated: true }],
+    // The zeros are in the place of the newline and of whatever followed it.
+    ...(text !== whole && { tornLine: number + 1 }),
+  })
+}
+
 /**
- * Yields the non-blank lines of a UTF-8 stream in batches, ending at the first error. A last line
- * without a newline counts as complete if it is valid JSON, because a truncated JSON object never
- * is.
+ * Yields the non-blank lines of a UTF-8 stream in batches, ending at a line that is too long. Skips a
+ * last line without a newline if it is only the beginning of a JSON object. Read a line with `parseLine`,
+ * which rejects invalid UTF-8.
  *
  * @param maxLength the maximum line length in UTF-16 code units, which bounds memory use
  */
@@ -159,18 +145,14 @@ export async function* linesOf(
   // A UTF-16 code unit takes at most three bytes in UTF-8.
   for await (const bytes of alignToLines(chunks, 3 * maxLength)) {
     if (bytes.length === 0 && from > 1) yield E.right({ lines: [], pauses: true })
-    const decoded = decodeUtf8(bytes)
-    const text = E.isLeft(decoded) ? decoded.left : decoded.right
-    const texts = (from === 1 ? text.replace(BYTE_ORDER_MARK, '') : text).split('\n')
+    const texts = decodeLines(bytes)
     const { lines, problem } = numbered(texts, from, maxLength)
     from += texts.length - 1
     const last = lines.at(-1)
-    if (problem === undefined && last?.number === from && jsonValue(last.text) === undefined)
-      yield E.right({ lines: lines.slice(0, -1), tornLine: from })
+    if (last?.number === from) yield lastBatch(lines.slice(0, -1), last)
     else if (lines.length > 0) yield E.right({ lines })
-    const wrong = problem ?? (E.isLeft(decoded) ? { line: from, message: notUtf8 } : undefined)
-    if (wrong !== undefined) {
-      yield E.left(wrong)
+    if (problem !== undefined) {
+      yield E.left(problem)
       return
     }
   }

@@ -11,6 +11,7 @@ import type { ServerId as Id } from '../raft/Scalars.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import { optionsNamed } from '../raft/Server.ts'
 import {
+  anyInteger,
   anything,
   closed,
   constant,
@@ -21,12 +22,12 @@ import {
   optional,
   required,
   text,
-  integer,
 } from './Codec.ts'
 import type { NumericConstants } from './NumericConstants.ts'
 import {
   Command,
   Integer,
+  MAX_ITEMS,
   Natural,
   ObservedMessage,
   ObservedState,
@@ -132,6 +133,7 @@ export interface TraceHeader extends Partial<NumericConstants> {
    * in the order in which they were sent.
    */
   readonly network?: 'unordered' | 'ordered'
+  /** A label, which is only compared. It is rounded if it has more than 53 bits. */
   readonly seed?: number
   /** The starting state of each server that does not start in Raft's initial state. */
   readonly initial?: Readonly<Record<Id, ObservedState>>
@@ -248,7 +250,7 @@ export const TraceLine = closed<TraceLine>(
     message: optional(ObservedMessage),
     shortened: optional(flag),
     state: optional(ObservedState),
-    sent: optional(list(ObservedMessage)),
+    sent: optional(list(ObservedMessage, { max: MAX_ITEMS })),
     digest: optional(text('a digest (a string)')),
     earlierDigests: optional(list(text('a digest (a string)'))),
     reads: optional(ReadMarks),
@@ -276,7 +278,7 @@ export const TraceHeader = closed<TraceHeader>('a header', {
   waive: optional(list(text('the name of a safety rule (a string)'), { unique: true })),
   maxSessions: optional(Positive),
   network: optional(name<'unordered' | 'ordered'>(['unordered', 'ordered'])),
-  seed: optional(integer(0)),
+  seed: optional(anyInteger),
   initial: optional(dictionary('server', ObservedState)),
   inFlight: optional(name<'none' | 'unknown'>(['none', 'unknown'])),
   logMayLoseTail: optional(flag),

@@ -4,7 +4,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
-import type { Codec, Form } from './Codec.ts'
+import { match } from 'ts-pattern'
+import type { Codec, CodecError, Form } from './Codec.ts'
 import { withSignedIndexes } from './ImpossibleValues.ts'
 
 const MAX_SHOWN_LENGTH = 40
@@ -83,9 +84,10 @@ export const findIntendedName = (wrong: string, names: readonly string[]): strin
   return names.find((name) => plain(name) === given || isOneEditAway(plain(name), given))
 }
 
-const suggestion = (wrong: unknown, expected: string): string => {
-  if (typeof wrong !== 'string' || !expected.startsWith('one of ')) return ''
-  const meant = (expected.match(/\w+/g) ?? []).find(
+const suggestion = ({ value: wrong, context }: CodecError): string => {
+  const { form } = (context.at(-1)?.type ?? {}) as Partial<Codec<unknown>>
+  if (typeof wrong !== 'string' || form?._tag !== 'Name') return ''
+  const meant = form.names.find(
     (known) => isOneEditAway(wrong, known) || wrong.toLowerCase() === known.toLowerCase(),
   )
   return meant === undefined || meant === wrong ? '' : `; did you mean ${JSON.stringify(meant)}?`
@@ -104,24 +106,25 @@ export const explain = (subject: string, errors: t.Errors): string => {
   const where = at === '' ? subject : at
   if (first.message !== undefined) return `${where} ${first.message}`
   const expected = last.type.name
-  return `${where} is ${show(first.value)}, expected ${expected}${suggestion(first.value, expected)}`
+  return `${where} is ${show(first.value)}, expected ${expected}${suggestion(first)}`
 }
 
 /**
  * Returns the advice to append to an error message, or an empty string if the message already ends
  * in a suggestion.
  */
-const advice = (message: string, form: Form): string => {
-  if (message.includes(' has the unknown key ')) {
-    const allowsNote = form._tag === 'Closed' && form.fields.some(([key]) => key === 'note')
-    return allowsNote
-      ? '; correct the key, or move custom data to the top-level "note" field'
-      : '; correct or remove the key'
-  }
-  if (message.includes(' is missing, ')) return '; add the field'
-  if (message.includes(' has both ')) return '; remove one of them'
-  return message.endsWith('?') ? '' : '; correct the value'
-}
+const advice = (error: CodecError, form: Form): string =>
+  match(error.kind)
+    .with('UnknownKey', () =>
+      form._tag === 'Closed' && form.fields.some(([key]) => key === 'note')
+        ? '; correct the key, or move custom data to the top-level "note" field'
+        : '; correct or remove the key',
+    )
+    .with('MissingKey', () => '; add the field')
+    .with('ExclusiveKeys', () => '; remove one of them')
+    .with('TooManyItems', () => '; shorten the list')
+    .with(undefined, () => (suggestion(error) === '' ? '; correct the value' : ''))
+    .exhaustive()
 
 /**
  * Validates a parsed JSON value. Returns the value, or a message that describes the first error and
@@ -135,9 +138,10 @@ export const decodeValue = <A>(
   value: unknown,
 ): E.Either<string, A> => {
   if (codec.is(value)) return E.right(value)
-  const errors = codec.validate(value, [{ key: '', type: codec }])
-  const message = E.isLeft(errors) ? explain(subject, errors.left) : `${subject} is invalid`
-  return E.left(`${message}${advice(message, codec.form)}`)
+  const result = codec.validate(value, [{ key: '', type: codec }])
+  const errors = E.isLeft(result) ? result.left : []
+  const [first = { value, context: [] }] = errors
+  return E.left(`${explain(subject, errors)}${advice(first, codec.form)}`)
 }
 
 /** Like `decodeValue`, but for values that a server reports, whose indexes may have wrapped around. */

@@ -17,6 +17,7 @@ const closedValue = (form: ClosedForm): fc.Arbitrary<unknown> =>
 export const accepted = (form: Form): fc.Arbitrary<unknown> => {
   switch (form._tag) {
     case 'Integer':
+      if (form.max === Infinity) return fc.bigInt().map(Number)
       return fc.oneof(
         fc.integer({ min: form.min, max: 9 }),
         fc.integer({ min: form.min, max: form.max }),

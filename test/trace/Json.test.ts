@@ -13,7 +13,12 @@ for (const [json, expected] of [
   ['{"__proto__":1,"__proto__":1}', twice('"__proto__"')],
   ['{"a":1,"b":{"a":1}}', right({ a: 1, b: { a: 1 } })],
   [String.raw`{"a":"\\","b":"\" :a: {"}`, right({ a: '\\', b: '" :a: {' })],
-  ['{"a"', left(String.raw`invalid JSON: "{\"a\"", expected one JSON object`)],
+  [
+    '{"a"',
+    left(
+      String.raw`invalid JSON: "{\"a\"" has an unexpected end at column 5, expected one JSON object`,
+    ),
+  ],
 ] as const)
   test(`parseJson ${expected._tag === 'Right' ? 'accepts' : 'rejects'} ${json}`, (t) => {
     t.deepEqual(parseJson(json), expected)

@@ -2,7 +2,8 @@ import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { notUtf8, type Lines, type TraceProblem } from '../../src/trace/Lines.ts'
+import type { Lines, TraceProblem } from '../../src/trace/Lines.ts'
+import { SAVE_AS_UTF8 } from '../../src/trace/Utf8.ts'
 import type { NumberedLine } from '../../src/trace/OpenTrace.ts'
 import { openTrace } from '../../src/trace/Read.ts'
 import { headerText, lineText } from '../../src/trace/Write.ts'
@@ -94,7 +95,7 @@ test('yields the lines before invalid JSON and then reports its line number', as
   t.deepEqual(read.problem, {
     line: 7,
     message:
-      'invalid JSON: "{\\"server\\":}", expected one JSON object per line; correct or remove the line',
+      'invalid JSON: "{\\"server\\":}" has an unexpected "}" at column 11, expected one JSON object per line; correct or remove the line',
   })
 })
 
@@ -282,7 +283,11 @@ test('yields the lines before invalid UTF-8 and then reports its line number', a
   for (const size of [1, 7, 1000]) {
     const read = await readAll(latin1(text), size)
     t.deepEqual(numbers(read), [2], `chunk size ${size}`)
-    t.deepEqual(read.problem, { line: 3, message: notUtf8 }, `chunk size ${size}`)
+    t.deepEqual(
+      read.problem,
+      { line: 3, message: `invalid UTF-8 at column 27; ${SAVE_AS_UTF8}` },
+      `chunk size ${size}`,
+    )
   }
   t.is((await readAll(latin1(text.trimEnd().slice(0, -16)))).problem?.line, 3)
   t.is((await readAll(utf8(text))).problem, undefined)

@@ -26,7 +26,7 @@ import { readSourceFiles } from './readSourceFiles.ts'
 import { quotePath } from '../shellQuote.ts'
 
 /** The maximum number of steps in a trace. Each one is compared in full, including the whole log. */
-const MAX_STEPS = 10_000
+export const MAX_STEPS = 10_000
 
 const TOO_LONG = `the trace has more than ${count(MAX_STEPS)} steps, the limit for conform; shorten it`
 const TORN = 'the line is incomplete; generate the trace again, or delete the line'
@@ -55,7 +55,7 @@ const replayFile = (
     message: `cannot replay this trace, because ${message}`,
     details: [
       'conform expects a trace as "generate" writes it, with one complete action per line.',
-      `To check any other trace, run: ${io.program} check ${quotePath(file)}`,
+      `To check any other trace, run: ${io.program} check ${file === '-' ? file : quotePath(file)}`,
     ],
   })
   return pipe(

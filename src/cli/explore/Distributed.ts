@@ -55,7 +55,7 @@ export const readDistributedConfig = async (
   if (isIP(address) !== 4)
     return E.left({ message: `--distributed ${address}: expected an IPv4 address of this machine` })
   return pipe(
-    await io.readText(file),
+    await io.readText(file, 'tla'),
     E.flatMap((text) =>
       pipe(
         attempt(() => parseConfig({ file, text })),

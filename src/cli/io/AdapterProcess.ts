@@ -58,6 +58,19 @@ export const killOnExit = (
 const describeExit = (code: number | null, signal: NodeJS.Signals | null): string =>
   signal === null ? `exited with code ${code ?? 0}` : `was killed by ${signal}`
 
+/** Returns a function that decodes the next chunk of a process's output. */
+const createDecoder = (): ((bytes: Uint8Array) => E.Either<string, string>) => {
+  const utf8 = new TextDecoder('utf-8', { fatal: true })
+  return E.tryCatchK(
+    (bytes: Uint8Array) => utf8.decode(bytes, { stream: true }),
+    () => 'wrote invalid UTF-8; set the encoding of its standard output to UTF-8',
+  )
+}
+
+/** Shows a response that lacks its newline, or that ends with a carriage return alone. */
+const describeUnfinished = (text: string): string =>
+  text === '' ? '' : ` (it wrote ${show(text)} without a newline)`
+
 /**
  * Runs `command` with `sh -c` in a new process group, or with `cmd.exe` on Windows.
  *
@@ -66,7 +79,7 @@ const describeExit = (code: number | null, signal: NodeJS.Signals | null): strin
 export const spawnAdapter = (command: string, maxLineLength: number): AdapterProcess => {
   const child = spawn(command, { shell: true, detached: HAS_PROCESS_GROUPS, stdio: 'pipe' })
   const kill = killOnExit(child)
-  const utf8 = new TextDecoder('utf-8', { fatal: true })
+  const decode = createDecoder()
   const state: {
     stderrTail: string
     /** The first failure. Once it is set, no further requests are sent. */
@@ -109,11 +122,9 @@ export const spawnAdapter = (command: string, maxLineLength: number): AdapterPro
     else fail(`wrote a line when no request was pending: ${show(unexpected)}`)
   }
   child.stdout.on('data', (bytes: Uint8Array) => {
-    try {
-      onOutput(utf8.decode(bytes, { stream: true }))
-    } catch {
-      fail('wrote invalid UTF-8')
-    }
+    const text = decode(bytes)
+    if (E.isLeft(text)) fail(text.left)
+    else onOutput(text.right)
   })
 
   return {
@@ -124,7 +135,11 @@ export const spawnAdapter = (command: string, maxLineLength: number): AdapterPro
           return
         }
         const timer = setTimeout(
-          () => fail(`did not respond within ${timeoutSeconds} s`, 'hang'),
+          () =>
+            fail(
+              `did not respond within ${timeoutSeconds} s${describeUnfinished(state.partialLine)}`,
+              'hang',
+            ),
           1000 * timeoutSeconds,
         )
         state.onResponse = (response) => {

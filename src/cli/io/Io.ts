@@ -10,8 +10,11 @@ import type { Problem } from '../Problem.ts'
  * path `-` means standard input.
  */
 export type Io = {
-  /** Reads an entire UTF-8 file. */
-  readonly readText: (path: string) => Promise<Either<Problem, string>>
+  /**
+   * Reads an entire UTF-8 file, and returns a problem for invalid bytes. In a TLA+ module or model, they
+   * become U+FFFD instead, which the parser allows in comments. Such a file also has a size limit.
+   */
+  readonly readText: (path: string, kind?: 'tla') => Promise<Either<Problem, string>>
   /** Opens a file for reading in chunks, for files that may not fit in memory. */
   readonly openFile: (path: string) => Promise<Either<Problem, AsyncIterable<Uint8Array>>>
   readonly isFile: (path: string) => Promise<boolean>

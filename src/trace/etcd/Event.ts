@@ -3,65 +3,90 @@
  * holds one event of one server. Keys that the logger adds, such as a level or timestamp, are
  * ignored.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { list, text, type Codec } from '../Codec.ts'
+import { type Codec, flag, list, name, text } from '../Codec.ts'
 import { Integer, Natural } from '../Observed.ts'
 import { MAX_SERVERS } from '../RaftTrace.ts'
 
 /** Wraps a raft-trace codec as an io-ts type, so that etcd logs are subject to the same limits. */
-const asInTrace = <A>({ name, is, validate }: Codec<A>): t.Type<A> =>
-  new t.Type<A>(name, is, validate, t.identity)
+const asInTrace = <A>(codec: Codec<A>): t.Type<A> =>
+  new t.Type<A>(codec.name, codec.is, codec.validate, t.identity)
 
+/**
+ * Accepts an object that may also have other keys. Unlike an intersection of io-ts, it adds nothing to
+ * the path of an error.
+ */
+const object = <Required extends t.Props, Optional extends t.Props>(
+  required: Required,
+  optional: Optional,
+) => {
+  const [all, some] = [t.type(required), t.partial(optional)]
+  type Fields = Readonly<t.TypeOf<typeof all> & t.TypeOf<typeof some>>
+  return new t.Type<Fields>(
+    'a JSON object',
+    (value): value is Fields => all.is(value) && some.is(value),
+    (value, context) =>
+      E.as(
+        E.flatMap(all.validate(value, context), () => some.validate(value, context)),
+        value as Fields,
+      ),
+    t.identity,
+  )
+}
+
+const oneOf = (...names: readonly string[]) => asInTrace(name(names))
+
+const Name = asInTrace(text('a string'))
+const ServerId = text('a server ID (a string)')
+const Id = asInTrace(ServerId)
 const Term = asInTrace(Natural)
 /** An index that has wrapped around is negative. */
 const Index = asInTrace(Integer)
-const Servers = asInTrace(list(text('a server ID (a string)'), { max: MAX_SERVERS }))
+const Servers = asInTrace(list(ServerId, { max: MAX_SERVERS }))
 
 /**
  * A message, with etcd's field names. `index` is prevLogIndex in MsgApp, matchIndex in a successful
  * MsgAppResp, and lastLogIndex in MsgVote.
  */
-const EtcdMessage = t.readonly(
-  t.type({
-    type: t.string,
+const EtcdMessage = object(
+  {
+    type: Name,
     term: Term,
-    from: t.string,
-    to: t.string,
+    from: Id,
+    to: Id,
     /** The number of entries. For a snapshot, the last index that it covers. */
     entries: asInTrace(Natural),
     logTerm: Term,
     index: Index,
     commit: Index,
-    reject: t.boolean,
-  }),
+    reject: asInTrace(flag),
+  },
+  {},
 )
 
 export type EtcdMessage = t.TypeOf<typeof EtcdMessage>
 
-const Change = t.readonly(t.type({ nid: t.string, action: t.string }))
+const Change = object({ nid: Id, action: oneOf('AddNewServer', 'RemoveServer', 'AddLearner') }, {})
 
-export const EtcdEvent = t.readonly(
-  t.intersection([
-    t.type({
-      name: t.string,
-      /** The ID of the server that logged the event. */
-      nid: t.string,
-      state: t.readonly(t.type({ term: Term, vote: t.string, commit: Index })),
-      role: t.string,
-      /** The index of the last log entry. */
-      log: Index,
-      /**
-       * The incoming and outgoing voters. The second list is empty except during joint consensus.
-       */
-      conf: t.readonly(t.tuple([Servers, Servers])),
-    }),
-    t.partial({
-      msg: EtcdMessage,
-      prop: t.partial({
-        cc: t.partial({ changes: t.readonlyArray(Change), newconf: Servers }),
-      }),
-    }),
-  ]),
+const ConfChange = object(
+  {},
+  { changes: t.readonlyArray(Change, 'an array of changes'), newconf: Servers },
+)
+
+export const EtcdEvent = object(
+  {
+    name: Name,
+    /** The ID of the server that logged the event. */
+    nid: Id,
+    state: object({ term: Term, vote: Id, commit: Index }, {}),
+    role: oneOf('StateFollower', 'StatePreCandidate', 'StateCandidate', 'StateLeader'),
+    /** The index of the last log entry. */
+    log: Index,
+    /** The incoming and outgoing voters. The second list is empty except during joint consensus. */
+    conf: t.readonly(t.tuple([Servers, Servers]), 'two arrays of server IDs'),
+  },
+  { msg: EtcdMessage, prop: object({}, { cc: ConfChange }) },
 )
 
 export type EtcdEvent = t.TypeOf<typeof EtcdEvent>

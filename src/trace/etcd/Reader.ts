@@ -3,12 +3,10 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { AnyEvent, EtcdEvent, EtcdLine, type NumberedEvent, type UnknownEvent } from './Event.ts'
-import { describeUnknown, findMessageError, isUnknownEvent, type SkippedEvent } from './Unknown.ts'
+import type { NumberedEvent, UnknownEvent } from './Event.ts'
+import { eventOf, isTornEvent, type ParsedEvent } from './LogLine.ts'
+import { describeUnknown, type SkippedEvent } from './Unknown.ts'
 import { traceOfEtcd } from './Translator.ts'
-import { show } from '../explain.ts'
-import { withSignedIndexes } from '../ImpossibleValues.ts'
-import { jsonValue, parseJson } from '../Json.ts'
 import type { Lines, NumberedText, TraceProblem } from '../Lines.ts'
 import type { OpenTrace } from '../OpenTrace.ts'
 
@@ -16,43 +14,12 @@ import type { OpenTrace } from '../OpenTrace.ts'
  * The maximum number of events, which bounds memory use. An etcd log has no header, so it must be
  * read in full to find all servers.
  */
-const MAX_EVENTS = 1_000_000
+export const MAX_EVENTS = 1_000_000
 /**
  * The maximum number of entries in all messages together. This bounds memory use, because the
  * translation allocates a placeholder for each entry.
  */
-const MAX_ENTRIES = 10_000_000
-
-/** Returns true if a line of text is an etcd trace event. */
-export const isEtcdLine = (text: string): boolean => EtcdLine.is(jsonValue(text))
-
-const KEYS =
-  'name, nid, state, role, log, and conf as written by state_trace.go in etcd-io/raft, with no integer above 1000000000'
-
-/** Matches text that may be a damaged trace event. Skipping an event could cause a false alarm. */
-const EVENT_LIKE = /^\s*\{|"tag":\s*"trace"|"nid":/
-
-type ParsedEvent = { readonly known: EtcdEvent } | { readonly unknown: UnknownEvent }
-
-/** Parses a line of an etcd log. Returns undefined for a line that is not a trace event. */
-const eventOf = (text: string): E.Either<string, ParsedEvent | undefined> => {
-  const line = jsonValue(text)
-  // Skip other log lines before checking for duplicate keys, which etcd's logger can produce.
-  if (line === undefined ? !EVENT_LIKE.test(text) : !EtcdLine.is(line)) return E.right(undefined)
-  const parsed = parseJson(text)
-  if (E.isLeft(parsed)) return parsed
-  const event = EtcdLine.is(line) ? line.event : undefined
-  if (AnyEvent.is(event)) {
-    const error = findMessageError(event)
-    if (error !== undefined) return E.left(error)
-    if (isUnknownEvent(event)) return E.right({ unknown: event })
-  }
-  if (EtcdEvent.is(event)) return E.right({ known: event })
-  const known = withSignedIndexes(event)
-  return EtcdEvent.is(known)
-    ? E.right({ known })
-    : E.left(`event is ${show(event)}, expected ${KEYS}; correct or remove the line`)
-}
+export const MAX_ENTRIES = 10_000_000
 
 /** Collects the events of a log, and attaches each unknown event to its server's next known event. */
 const createEventList = () => {
@@ -96,6 +63,10 @@ export const openEtcd = async (
       })
     end = rest
     for (const line of lines) {
+      if (isTornEvent(line)) {
+        end = { tornLine: line.number }
+        break
+      }
       const event = eventOf(line.text)
       if (E.isLeft(event)) return E.left({ line: line.number, message: event.left })
       if (event.right === undefined) continue

@@ -16,7 +16,7 @@ export interface EtcdStart {
 }
 
 /** Limits an initial snapshot, because the translation allocates a placeholder for each entry. */
-const MAX_INITIAL_ENTRIES = 100_000
+export const MAX_INITIAL_ENTRIES = 100_000
 
 export const RECORD_FROM_CREATION = 'record the trace from the creation of the cluster'
 

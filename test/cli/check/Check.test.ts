@@ -56,7 +56,7 @@ test(
   'invalid JSON and reports its line number',
   rejects,
   [header, ...timeouts, '{"server"', timeout],
-  'run.ndjson:7: invalid JSON: "{\\"server\\"", expected one JSON object per line; correct or remove the line',
+  'run.ndjson:7: invalid JSON: "{\\"server\\"" has an unexpected end at column 10, expected one JSON object per line; correct or remove the line',
 )
 test(
   'an unknown action',

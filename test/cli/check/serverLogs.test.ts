@@ -335,7 +335,7 @@ test(
   'a file that is not a trace',
   rejects,
   { 's1.ndjson': file(s1Lines), 's2.ndjson': 'no trace\n' },
-  's2.ndjson:1: invalid JSON: "no trace", expected one JSON object per line; correct or remove the line (a trace must begin with a header: {"format":"raft-trace","version":1,"servers":[...]})',
+  's2.ndjson:1: invalid JSON: "no trace" has an unexpected "n" at column 1, expected one JSON object per line; correct or remove the line (a trace must begin with a header: {"format":"raft-trace","version":1,"servers":[...]})',
   '--one-run',
 )
 

@@ -1,0 +1,55 @@
+/** Tests etcd logs that other loggers share, or whose events differ from those of etcd-io/raft. */
+import test from 'ava'
+import { check, ETCD, latin1, withPrefix } from './SavedFiles.ts'
+
+test('the lines of other loggers are skipped', async (t) => {
+  const clean = await check(ETCD.replace('\n', '\n\n'))
+  t.is(clean.code, 0)
+  for (const other of [
+    '{Term:2 Vote:1 Commit:3}',
+    'applied key café',
+    '{"level":"info","key":"café"}',
+    'INFO\tapplied\t{"index": 3} in 2 ms',
+    '{"tag":"trace","span":7}',
+  ]) {
+    t.deepEqual(await check(latin1(ETCD.replace('\n', `\n${other}\n`))), clean, other)
+    t.like(await check(latin1(`${other}\n${ETCD}${other}`)), { code: 0 }, other)
+  }
+})
+
+test("events may follow a logger's prefix", async (t) => {
+  t.deepEqual(await check(withPrefix(ETCD)), await check(ETCD))
+  const faulty = ETCD.replaceAll('"role":"StateLeader","log":4', '"role":"StateLeader","log":9')
+  const report = await check(faulty)
+  t.is(report.code, 1)
+  t.deepEqual(await check(withPrefix(faulty)), report)
+})
+
+for (const [from, to, cause] of [
+  [
+    /"State(?=[FCL])/g,
+    '"',
+    'event.role is "Follower", expected one of StateFollower, StatePreCandidate,',
+  ],
+  [
+    '"nid":"1"',
+    '"nid":10276657743932975000',
+    'event.nid is 10276657743932975000, expected a server ID (a string);',
+  ],
+  ['"to":"2"', '"to":2', 'event.msg.to is 2, expected a server ID (a string);'],
+  ['[["1"', '[[1', 'event.conf[0][0] is 1, expected a server ID (a string);'],
+  ['"log":0', '"log":0,"msg":null', 'event.msg is null, expected a JSON object;'],
+  ['"vote":"0",', '', 'event.state.vote is missing, expected a server ID (a string);'],
+  [
+    '"cc":{}',
+    '"cc":{"changes":[{"nid":"4","action":"Add"}]}',
+    'event.prop.cc.changes[0].action is "Add", expected one of',
+  ],
+  [/\n\{"event"/, '\n{"Event"', 'event is missing, expected a JSON object;'],
+  [/"trace"\}(?=\n$)/, '"trace","tag":"raft"}', 'an object has the key "tag" twice'],
+] as const)
+  test(`an etcd log is rejected if ${cause}`, async (t) => {
+    const { code, output } = await check(ETCD.replace(from, to))
+    t.is(code, 2)
+    t.true(output.replace(/^run:\d+: /, '').startsWith(cause), output)
+  })
