@@ -16,7 +16,9 @@ import { namesInTraces } from '../mapping/Atoms.ts'
 import { kindProjection, messageProjection } from '../mapping/KindProjection.ts'
 import { serverVariables, type ServerVariable } from '../mapping/Projection.ts'
 import type { CheckedLine, Checker } from './Checker.ts'
-import { showView } from './reasons/Divergence.ts'
+import { isAccepted } from './deviations/Acceptance.ts'
+import { actionOf } from './deviations/DeviationNames.ts'
+import { type Divergence, showView } from './reasons/Divergence.ts'
 import { withImpliedFields } from './observed/ImpliedFields.ts'
 import { matchesMessage, showValue } from './observed/Observation.ts'
 import { type ActionAttempt, attemptsOf, pathTo, type SearchNode } from './search/Path.ts'
@@ -52,6 +54,14 @@ export interface ServerSummary {
 export interface TriedAction {
   readonly action: ActionName
   readonly given: Readonly<Record<string, string | null>>
+  /** Set for a send whose arguments the checker chose, because the line omits them. */
+  readonly isGuessed?: true
+}
+
+/** A deviation on one line. Both fields together identify its `DeviationGroup`. */
+interface StepDeviation {
+  readonly name: string
+  readonly accepted: boolean
 }
 
 export interface RecentStep {
@@ -60,8 +70,11 @@ export interface RecentStep {
   readonly server: string
   /** The actions that matched the line, or the actions that the line names if none matched. */
   readonly actions: readonly ActionName[]
-  /** The matching actions with their arguments, or the failed attempts if none matched. */
+  /** The matching actions with their arguments, or the attempts that explain a deviation. */
   readonly tried: readonly TriedAction[]
+  readonly deviations: readonly StepDeviation[]
+  /** The evidence for the deviations that are not benign. */
+  readonly divergence?: Divergence | undefined
   /** The trace line as JSON, truncated to `MAX_LINE_CHARS` characters. */
   readonly logged: string
   readonly before: ServerSummary
@@ -98,7 +111,7 @@ export interface ExplainedHistory extends RecentHistory {
   readonly attempt: (step: number, tried: number) => ActionAttempt & { readonly spec: CompiledSpec }
 }
 
-interface RecordedStep {
+interface RecordedStep extends Pick<RecentStep, 'deviations' | 'divergence'> {
   readonly line: TraceLine
   readonly number: number
   /** The server's variables in each of its possible states, before and after the line. */
@@ -157,8 +170,14 @@ const logged = (line: TraceLine): string => {
   return text.length > MAX_LINE_CHARS ? `${text.slice(0, MAX_LINE_CHARS)} ...` : text
 }
 
-const showAttempt = ({ action, args }: ActionAttempt): TriedAction => ({
+const isGuessed = ({ sent, args = {} }: TraceLine, action: ActionName): boolean =>
+  isSend(action) &&
+  sent === undefined &&
+  actions[action].parameters.some((name) => name !== 'i' && !(name in args))
+
+const showAttempt = (line: TraceLine, { action, args }: ActionAttempt): TriedAction => ({
   action,
+  ...(isGuessed(line, action) && { isGuessed: true }),
   given: Object.fromEntries(
     actions[action].parameters.map((name, k) => {
       const value = args[k]
@@ -170,12 +189,14 @@ const showAttempt = ({ action, args }: ActionAttempt): TriedAction => ({
 
 const showStep = (
   decoders: Decoders,
-  { line, number, before, after, nodes, tried }: RecordedStep,
+  { line, number, before, after, nodes, tried, deviations, divergence }: RecordedStep,
 ): RecentStep => ({
   line: number,
   server: line.server,
   actions: nodes[0]?.actions ?? namesOf(line),
-  tried: tried.map(showAttempt),
+  tried: tried.map((attempt) => showAttempt(line, attempt)),
+  deviations,
+  divergence,
   logged: logged(line),
   before: summarizeServer(decoders, before),
   ...(nodes.length === 0 ? {} : { after: summarizeServer(decoders, after) }),
@@ -290,11 +311,20 @@ const buildHistory = (
   }
 }
 
-/** Returns false for a send whose arguments the checker guessed because the line omits them. */
-const hasKnownArguments = ({ sent, args = {} }: TraceLine, { action }: ActionAttempt): boolean =>
-  !isSend(action) ||
-  sent !== undefined ||
-  actions[action].parameters.every((name) => name === 'i' || name in args)
+/**
+ * Returns the actions that matched a line. For a deviating line, returns the actions of the closest step,
+ * and the failed attempts that the divergence cites. Other attempts may have failed for a benign reason.
+ */
+const attemptsAt = ({ nodes, mismatches, divergence }: CheckedLine): readonly ActionAttempt[] => {
+  const path = nodes.slice(0, 1).flatMap(pathTo)
+  if (divergence === undefined) return path
+  const cited = divergence.reasons.flatMap((reason) => {
+    if ('action' in reason) return [actionOf(reason.action)]
+    return 'actions' in reason ? reason.actions : []
+  })
+  const failed = [...(nodes[0]?.mismatches ?? []), ...mismatches].flatMap(attemptsOf)
+  return [...path, ...failed.filter(({ action }) => cited.includes(action))]
+}
 
 /** Keeps only the first attempt of each action, because a broadcast repeats one action per peer. */
 const firstPerAction = (tried: readonly ActionAttempt[]): readonly ActionAttempt[] => {
@@ -313,6 +343,7 @@ export const createRecentHistory = (
   maxSteps: number,
 ) => {
   const now = new Map(header.servers.map((id) => [id, checker.views(id)]))
+  const accept = new Set(header.accept)
   let recorded: readonly RecordedStep[] = []
   let pinned: HistorySnapshot | undefined
   /** Returns the history so far. A server whose last line is unmatched keeps its earlier state. */
@@ -323,16 +354,19 @@ export const createRecentHistory = (
   }
   return {
     add: (checked: CheckedLine): void => {
-      const { line, number, divergence, mismatches } = checked
+      const { line, number, divergence, suspicious, benign } = checked
       const nodes = divergence === undefined ? checked.nodes : []
-      const [first] = nodes
-      const attempts = first === undefined ? mismatches.flatMap(attemptsOf) : pathTo(first)
-      const tried = firstPerAction(attempts.filter((one) => hasKnownArguments(line, one)))
+      const tried = firstPerAction(attemptsAt(checked))
+      const unexplained = (divergence?.unexplained ?? []).map(({ name }) => name)
+      const deviations = [...unexplained, ...suspicious, ...benign].map((name) => ({
+        name,
+        accepted: isAccepted(accept, checked, name),
+      }))
       const after = checked.nodes.map(({ view }) => view)
       if (after.length > 0) now.set(line.server, after)
       recorded = [
         ...recorded,
-        { line, number, before: checked.before(), after, nodes, tried },
+        { line, number, before: checked.before(), after, nodes, tried, deviations, divergence },
       ].slice(-maxSteps)
     },
     pin: (): void => {

@@ -24,5 +24,5 @@ export const mostSeriousFirst = <A extends { readonly verdict: (typeof VERDICTS)
 /** Formats a section as `location: headline`, followed by its indented body. */
 export const showSection = (
   location: string,
-  { headline, body }: ReportSection,
+  { headline, body }: Omit<ReportSection, 'verdict'>,
 ): readonly string[] => [`${location}: ${headline}`, ...body.map((line) => `  ${line}`)]

@@ -15,7 +15,6 @@ import {
   sectionsOf,
   showCheckedRun,
   showInferredOptions,
-  showVerdictCounts,
 } from './Check.ts'
 import { showAcceptForAll } from './Deviations.ts'
 import { plural } from './Format.ts'
@@ -39,6 +38,13 @@ import {
 } from './Reach.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import { showOutOfOrder } from './Safety.ts'
+import {
+  type CheckSummary,
+  severityOf,
+  summarize,
+  type UncheckedRuns,
+  type VerdictLine,
+} from './Summary.ts'
 import { showEmptyRun, type TraceOutcome } from './TraceOutcome.ts'
 import { gapsOf, showFurtherFields } from './UncheckedAspects.ts'
 
@@ -48,15 +54,8 @@ export interface SuiteOptions extends Pick<CheckPolicy, 'require'> {
   readonly verbose?: boolean | undefined
 }
 
-/** The runs of a suite that have no result. */
-interface UncheckedRuns {
-  /** The number of runs whose input is invalid. */
-  readonly unusable: number
-  /** The names of the runs without events. */
-  readonly empty: readonly string[]
-}
-
 export interface SuiteReport {
+  readonly summary: CheckSummary
   /** The whole report. */
   readonly text: readonly string[]
   /** The logging gaps and the situations of all runs. */
@@ -109,10 +108,6 @@ const showToleratedDeviations = (runs: readonly ReportedRun[]): readonly string[
   return [...labeled('benign', ...names(true)), ...labeled('accepted', ...names(false))]
 }
 
-/** Returns true if a run has more to report than a pass, such as a waived violation or a stall. */
-const hasFindings = ({ verdict, safety, progress }: ReportedRun): boolean =>
-  verdict !== 'passed' || safety.violations.length > 0 || progress.warnings.length > 0
-
 /** Returns a key that is equal for runs with the same findings and the same advice. */
 const findingsKey = (run: ReportedRun): string =>
   JSON.stringify([
@@ -147,23 +142,19 @@ const showRepeat = (run: ReportedRun): readonly string[] =>
 /** Formats the runs with findings, most serious first, and then counts all runs. */
 const showRuns = (
   runs: readonly ReportedRun[],
-  { unusable, empty }: UncheckedRuns,
+  summary: CheckSummary,
+  { empty }: UncheckedRuns,
   verbose: boolean,
 ) => {
-  const isShown = (run: ReportedRun): boolean => verbose || hasFindings(run)
+  const isShown = (run: ReportedRun): boolean => verbose || severityOf(run) !== 'passed'
   const repeats = findRepeats(verbose ? [] : runs)
-  const verdicts = [
-    ...runs.map(({ verdict }) => verdict),
-    ...Array.from({ length: unusable }, () => 'unusable' as const),
-    ...empty.map(() => 'empty' as const),
-  ]
   return [
-    ...mostSeriousFirst(runs.filter(isShown)).flatMap((run) =>
+    ...(verbose ? mostSeriousFirst(runs) : summary.runs.filter(isShown)).flatMap((run) =>
       repeats.has(run) ? showRepeat(run) : showCheckedRun(run, verbose, { isInSuite: true }),
     ),
     ...showAcceptForAll(runs),
     ...empty.map(showEmptyRun),
-    `${plural(verdicts.length, 'run')}: ${showVerdictCounts(verdicts)}`,
+    summary.counts ?? '',
     ...showToleratedDeviations(runs),
     ...titled('Notes:', [
       ...showOnce(runs.map(showInferredOptions), verbose ? Infinity : MAX_NOTES_PER_KIND),
@@ -269,9 +260,13 @@ export const suiteReport = (
           ...showFullReach(runs, situations, verbose),
         ]
   const unmet = runs.length === 0 ? undefined : findUnmet(runs, situations, options)
+  const others = (unmet === undefined ? [] : [unmet.outcome]).map(
+    ({ name, headline }): VerdictLine => ({ severity: 'inconclusive', location: name, headline }),
+  )
+  const summary = summarize(runs, unchecked, others)
   const body =
-    runs.length + unchecked.unusable + unchecked.empty.length > 1
-      ? [...showRuns(runs, unchecked, verbose), ...coverage]
-      : runs.flatMap((run) => showSingleRun(run, verbose))
-  return { text: [...body, ...(unmet?.outcome.text ?? [])], coverage, unmet }
+    summary.counts === undefined
+      ? runs.flatMap((run) => showSingleRun(run, verbose))
+      : [...showRuns(runs, summary, unchecked, verbose), ...coverage]
+  return { summary, text: [...body, ...(unmet?.outcome.text ?? [])], coverage, unmet }
 }

@@ -9,6 +9,7 @@ import type { ReportedRun } from './Check.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import { sanitizeLines } from './Sanitize.ts'
 import { type SuiteOptions, suiteReport } from './Suite.ts'
+import { problemLineOf, showVerdictLine } from './Summary.ts'
 import { outcomeOf } from './TraceOutcome.ts'
 
 /** The options of `raft-conformance check` that have the same names. */
@@ -43,14 +44,11 @@ export interface CheckTraceResult {
   readonly explanation: string
 }
 
-const unusable = ({ file, line, message }: InputProblem): CheckTraceResult => {
-  const location = [file, line].filter((part) => part !== undefined).join(':')
-  return {
-    verdict: 'unusable',
-    ...(line !== undefined && { line }),
-    explanation: sanitizeLines([location === '' ? message : `${location}: ${message}`]),
-  }
-}
+const unusable = (problem: InputProblem): CheckTraceResult => ({
+  verdict: 'unusable',
+  ...(problem.line !== undefined && { line: problem.line }),
+  explanation: sanitizeLines([showVerdictLine(problemLineOf(problem))]),
+})
 
 const resultOf = (
   results: readonly ReportedRun[],
@@ -61,7 +59,7 @@ const resultOf = (
   if (worst === undefined) return unusable({ message: 'no trace files were given' })
   const { verdict, safety, conformance } = worst
   const { line } = outcomeOf(worst)
-  const { text, unmet } = suiteReport(results, { unusable: 0, empty }, options)
+  const { text, unmet } = suiteReport(results, { unusable: [], empty }, options)
   return {
     verdict: verdict === 'passed' && unmet !== undefined ? 'inconclusive' : verdict,
     safety: safety.safety,

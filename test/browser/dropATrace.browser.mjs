@@ -29,12 +29,13 @@ for (const window of [WIDE, NARROW]) {
   test(`an uploaded trace is checked in the browser and can be stepped through (${width} px wide)`, async (t) => {
     const { page, errors } = await openPage(t, PAGE, window)
     await page.locator('input[type=file]').setInputFiles(TRACE)
-    const verdict = page.locator('.finding.failed').first()
+    const verdict = page.locator('.results')
+    await page.locator('.verdict.failed').waitFor()
     t.regex(
       await verdict.innerText(),
       /^✕ Safety: violates CommitOwnTerm\s+old-term-committed\.ndjson:25\s+TermAt.* is false/,
     )
-    t.regex(await verdict.getByRole('list').innerText(), /^line 13: s2 .*\nline 25: s1 /)
+    t.regex(await verdict.getByRole('list').first().innerText(), /^line 13: s2 .*\nline 25: s1 /)
     t.is(await page.locator('.finding.failed').count(), 2)
     const report = page.locator('.results > section > details > pre')
     t.false(await report.isVisible(), 'the terminal report must be collapsed')
@@ -43,7 +44,7 @@ for (const window of [WIDE, NARROW]) {
     t.deepEqual(await servers(page), now)
     t.regex(
       await page.locator('.narration > [aria-live]').innerText(),
-      /^Line 25, s1: no action of the spec/,
+      /^Line 25, s1\. No action of the spec/,
     )
     const failed = page.locator('.fails:visible')
     t.regex(await failed.innerText(), /TermAt\(i, N\) = currentTerm\[i\]\s+1 = 3/)
@@ -78,9 +79,8 @@ test('per-server trace files that are dropped together are checked as one run', 
     for (const { name, text } of files) dataTransfer.items.add(new File([text], name))
     area.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
   }, logs)
-  const verdicts = page.locator('.finding header')
   t.regex(
-    await verdicts.first().innerText(),
+    await page.locator('.verdict').innerText(),
     /Conformance: deviates .*AdvanceCommitIndex.*\s+s1\.ndjson:\d+$/,
   )
   t.is(await page.locator('.drop-a-trace .results > section').count(), 1)
@@ -94,7 +94,7 @@ test('a file that is not a trace is rejected with a description of the expected 
     buffer: Buffer.from('<b>hello</b>\n'),
   }
   await page.locator('input[type=file]').setInputFiles(file)
-  t.regex(await page.locator('.finding p').first().innerText(), /^notes\.txt:1: .*expected/)
+  t.regex(await page.locator('.verdict p').innerText(), /^notes\.txt:1: .*expected/)
 })
 
 test('choosing the same file again checks its new contents', async (t) => {
@@ -104,7 +104,7 @@ test('choosing the same file again checks its new contents', async (t) => {
   const choose = async (text, verdict) => {
     writeFileSync(join(directory, 'run.ndjson'), text)
     await page.locator('input[type=file]').setInputFiles(join(directory, 'run.ndjson'))
-    await page.locator('.finding h2', { hasText: verdict }).waitFor()
+    await page.locator('.verdict h2', { hasText: verdict }).waitFor()
   }
   const unsafe = readFileSync(TRACE, 'utf8')
   await choose(`${unsafe.split('\n', 4).join('\n')}\n`, 'no violation found')

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { newPage, test } from './browser.mjs'
+import { FAILING, isInView, LONG_NAMES, redTexts, renamed, simulated, STUCK } from './traces.mjs'
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-page-'))
 
@@ -20,7 +21,7 @@ test.after.always(() => {
  */
 const open = async (t, trace, { width = 1280, height = 800, ...context } = {}) => {
   const html = join(directory, `${Math.random()}.html`)
-  const args = ['build/src/cli/bin.js', 'check', trace, '--html', html]
+  const args = ['build/src/cli/bin.js', 'check', ...[trace].flat(), '--html', html]
   const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
   const page = await newPage(t, { viewport: { width, height }, ...context })
   const requests = []
@@ -81,15 +82,14 @@ test('the HTML report escapes markup and scripts that appear in a trace', async 
   const { page, requests, errors, panel } = await open(t, trace)
   t.regex(await panel(), /^Line 5: /)
   t.is(await page.locator('script, img, svg[onload]').count(), 0)
-  t.true(await page.locator('strong', { hasText: evil }).first().isVisible())
+  t.true(await page.locator('footer p', { hasText: evil }).first().isVisible())
   t.is(requests.length, 1)
   t.deepEqual(errors, [])
 })
 
 test('the HTML report shows the last 200 steps of a long trace in wide and narrow windows', async (t) => {
   const trace = join(directory, 'long.ndjson')
-  const simulate = ['build/src/cli/bin.js', 'simulate', '--steps', '600', '--servers', '5']
-  writeFileSync(trace, spawnSync(process.execPath, simulate, { maxBuffer: 1 << 28 }).stdout)
+  writeFileSync(trace, simulated(600, 5))
   for (const [width, colorScheme, background] of [
     [1280, 'light', 'rgb(255, 255, 255)'],
     [600, 'dark', 'rgb(13, 17, 23)'],
@@ -137,3 +137,37 @@ test('the HTML report shows every action name in full, even on a phone', async (
     t.deepEqual(new Set(shown), new Set([true]), `${width} px wide`)
   }
 })
+
+const PHONE = { width: 390, height: 720 }
+
+const saved = (name, text) => {
+  writeFileSync(join(directory, name), text)
+  return join(directory, name)
+}
+
+test('the HTML report of a passing run opens with its verdict in view, and nothing red', async (t) => {
+  const { page } = await open(t, saved('pass.ndjson', simulated(120)))
+  t.regex(await page.locator('h1').innerText(), /safety: no violation found/)
+  t.true(await isInView(page.locator('h1')))
+  t.deepEqual(await redTexts(page.locator('body')), [])
+})
+
+test('the HTML report of a suite opens with the counts, the failure and the stall in view', async (t) => {
+  const inconclusive = 'traces/monitor/inconclusive/server-field-only.ndjson'
+  const { page, panel } = await open(t, [inconclusive, STUCK, FAILING, '--separate-runs'], PHONE)
+  t.regex(await panel(), /^Line 25: s1, AdvanceCommitIndex/)
+  for (const text of ['3 runs: 1 failed', 'violates CommitOwnTerm', 's2 is not catching up'])
+    t.true(await isInView(page.locator('header').getByText(text)), text)
+})
+
+for (const [name, labels] of LONG_NAMES)
+  test(`the HTML report labels servers such as ${name(1)}, and keeps the finding in its row`, async (t) => {
+    const { page } = await open(t, saved('renamed.ndjson', renamed(FAILING, name)))
+    t.deepEqual(await page.locator('.lane-name').allInnerTexts(), labels)
+    for (const size of [{ width: 1280, height: 800 }, PHONE]) {
+      await page.setViewportSize(size)
+      await page.locator('label').last().scrollIntoViewIfNeeded()
+      for (const part of ['.actions', 'em'])
+        t.true(await isInView(page.locator(`label ${part}`).last()), `${part}, ${size.width} px`)
+    }
+  })

@@ -175,7 +175,7 @@ test('variables and entries that differ between possible states are marked as un
   t.deepEqual(steps[4]?.after?.lastEntries, [{ term: 1, value: '?' }])
   t.deepEqual(steps[4]?.after?.unsure, [])
   t.deepEqual(steps[4]?.tried, [{ action: 'ClientRequest', given: { i: 's1', v: '?' } }])
-  t.deepEqual(steps[5]?.tried, [])
+  t.like(steps[5]?.tried, [{ action: 'AppendEntries', isGuessed: true }])
   t.true(steps[6]?.after?.unsure.includes('role'))
   t.true((steps[6]?.after?.lastEntries.length ?? 0) > 1)
   t.is(steps[6]?.after?.sureUpTo, 1)

@@ -1,137 +1,160 @@
 /** A drop zone that checks trace files in the browser and displays the results. */
-import { defineComponent, h, nextTick, ref, shallowRef, type VNode } from 'vue'
-import type { FalseCondition } from '../../../src/report/run/FalseCondition.ts'
-import { check, type SerializedRun, type TextFile } from '../worker/Client.ts'
-import { type TraceFinding, findingsOf, type Paragraph } from './Findings.ts'
-import { RunView } from './RunView.ts'
+import { defineComponent, h, nextTick, onUnmounted, ref, shallowRef, type VNode } from 'vue'
+import { abbreviate, count, plural } from '../../../src/report/Format.ts'
+import type { CheckProgress, DisplayedCheck } from '../worker/check.ts'
+import { cancelCheck, check, type SerializedRun } from '../worker/Client.ts'
+import type { DroppedEntry } from '../worker/DroppedFiles.ts'
+import type { AdviceButton } from './Advice.ts'
+import { renderResults } from './Results.ts'
+import { chosenEntries, useDrops } from './useDrops.ts'
 import './dropATrace.css'
+
+type Entries = Promise<readonly DroppedEntry[]>
 
 /**
  * Loads a sample trace that violates a safety rule, for visitors who have no trace of their own.
  */
-const loadExample = async (): Promise<readonly TextFile[]> => {
+const loadExample = async (): Entries => {
   const { default: text } = await import('../../../traces/examples/old-term-committed.ndjson?raw')
-  return [{ name: 'old-term-committed.ndjson', text }]
+  return [{ path: 'old-term-committed.ndjson', blob: new Blob([text]) }]
 }
 
-const readFiles = (files: FileList): Promise<readonly TextFile[]> =>
-  Promise.all(Array.from(files, async (file) => ({ name: file.name, text: await file.text() })))
+/** The files of one check, and the advice that the user has followed for them. */
+interface Job {
+  readonly entries: Entries
+  readonly followed: readonly AdviceButton[]
+}
 
-const ICONS = { passed: '✓', failed: '✕', unusable: '✕', inconclusive: '?' } as const
+/** The page shows one phase at a time, so that an old verdict never stays beside new files. */
+type Phase =
+  | { readonly name: 'idle'; readonly status: string }
+  | { readonly name: 'checking'; readonly status: string; readonly progress?: CheckProgress }
+  | { readonly name: 'done'; readonly job: Job; readonly results: DisplayedCheck<SerializedRun> }
 
-const renderParagraph = ({ text, items }: Paragraph): readonly (VNode | null)[] => [
-  h('p', text),
-  items.length === 0
-    ? null
-    : h(
-        'ul',
-        items.map((item) => h('li', item)),
-      ),
-]
+const showProgress = ({ runs, finishedRuns, events, merged }: CheckProgress): string =>
+  [
+    ...(runs > 1 ? [`run ${count(finishedRuns + 1)} of ${count(runs)}`] : []),
+    `${plural(events, 'event')} read`,
+    ...(merged > 0 ? [`${count(merged)} merged`] : []),
+  ].join(', ')
 
-const renderCondition = ({ text, values, error }: FalseCondition): VNode =>
-  h('div', { class: 'false-condition' }, [
-    h('div', [h('b', text), error === undefined ? ' is false' : ` cannot be evaluated: ${error}`]),
-    ...values.map((value) => h('span', `${value.text} = ${value.shown}`)),
+const MAX_NAMES_CHARS = 120
+
+const showNames = (entries: readonly DroppedEntry[]): string =>
+  abbreviate(
+    [...new Set(entries.map(({ path }) => path.split('/')[0]))].join(', '),
+    MAX_NAMES_CHARS,
+  )
+
+const button = (label: string, onClick: () => void): VNode =>
+  h('button', { type: 'button', onClick }, label)
+
+const renderProgress = (progress: CheckProgress | undefined, cancel: () => void): VNode =>
+  h('div', { class: 'checking' }, [
+    h('progress', { 'aria-label': 'Progress of the check' }),
+    button('Cancel', cancel),
+    h('span', progress && showProgress(progress)),
   ])
 
-const renderFinding = (
-  { verdict, location, headline, paragraphs }: TraceFinding,
-  conditions: readonly FalseCondition[],
-): VNode =>
-  h('div', { class: ['finding', verdict] }, [
-    h('header', [
-      h('h2', [
-        h('span', { 'aria-hidden': 'true' }, `${ICONS[verdict]} `),
-        headline.charAt(0).toUpperCase() + headline.slice(1),
-      ]),
-      h('span', { class: 'location' }, location),
+/** Starts a check of the files that the user has chosen in a file input. */
+const onChoice =
+  (start: (entries: Entries) => void) =>
+  ({ target }: Event): void => {
+    const input = target as HTMLInputElement
+    if (input.files?.length) start(Promise.resolve(chosenEntries(input.files)))
+    // Otherwise, choosing the same file again fires no event, and the old verdict stays.
+    input.value = ''
+  }
+
+const renderChoices = (start: (entries: Entries) => void): VNode =>
+  h('div', { class: 'area' }, [
+    h('span', 'Drop trace files or a folder anywhere on this page.'),
+    h('label', [
+      'Choose files',
+      h('input', { type: 'file', multiple: true, onChange: onChoice(start) }),
     ]),
-    ...conditions.map(renderCondition),
-    ...paragraphs.flatMap(renderParagraph),
+    // A browser's dialog offers either files or a folder.
+    button('Choose a folder', () => {
+      const settings = { type: 'file', webkitdirectory: true, onchange: onChoice(start) }
+      Object.assign(document.createElement('input'), settings).click()
+    }),
+    button('Try an example', () => {
+      start(loadExample())
+    }),
   ])
 
-const renderRun = (
-  { file, sections, conditions = [], notes, recent, report }: SerializedRun,
-  run: number,
-): VNode =>
-  h('section', { key: file }, [
-    ...findingsOf(sections).map((finding, k) => renderFinding(finding, k === 0 ? conditions : [])),
-    ...notes.map((note) => h('p', note)),
-    recent && recent.steps.length > 0 ? h(RunView, { recent, run }) : null,
-    report === undefined
-      ? null
-      : h('details', [h('summary', 'Terminal report (check --verbose)'), h('pre', report)]),
-  ])
-
-export const dropATrace = defineComponent(() => {
-  const runs = shallowRef<readonly SerializedRun[]>([])
-  const status = ref('')
-  const isDraggedOver = ref(false)
-  const results = ref<HTMLElement>()
-  let latest: unknown
-  const checkFiles = async (pendingFiles: Promise<readonly TextFile[]>): Promise<void> => {
-    latest = pendingFiles
-    runs.value = []
+/** Runs one check at a time. `reveal` is called after a check has started or ended. */
+const useCheck = (reveal: () => void) => {
+  const phase = shallowRef<Phase>({ name: 'idle', status: '' })
+  let current: Job | undefined
+  const stop = (status: string): void => {
+    current = undefined
+    cancelCheck()
+    phase.value = { name: 'idle', status }
+  }
+  const run = async (job: Job): Promise<void> => {
+    stop('')
+    current = job
+    phase.value = { name: 'checking', status: 'Reading the files…' }
+    void nextTick(reveal)
     try {
-      const files = await pendingFiles
-      if (pendingFiles !== latest) return
-      status.value = `Checking ${files.map(({ name }) => name).join(', ')}…`
-      const checked = await check(files)
-      // Discard this result if the user dropped other files while the check was running.
-      if (pendingFiles !== latest) return
-      runs.value = checked
-      status.value = ''
-      await nextTick()
-      results.value?.scrollIntoView()
+      const entries = await job.entries
+      if (job !== current) return
+      const status = `Checking ${showNames(entries)}…`
+      phase.value = { name: 'checking', status }
+      const remedies = job.followed.map(({ remedy }) => remedy)
+      const results = await check({ entries, remedies }, (progress) => {
+        phase.value = { name: 'checking', status, progress }
+      })
+      phase.value = { name: 'done', job, results }
+      await nextTick(reveal)
     } catch (error) {
-      if (pendingFiles === latest) status.value = `Could not check the files: ${String(error)}`
+      if (job === current) stop(`Could not check the files: ${String(error)}`)
     }
   }
-  const onFiles = (files: FileList | null | undefined): void => {
-    if (files && files.length > 0) void checkFiles(readFiles(files))
-  }
-  const dropZone = (): VNode =>
-    h(
-      'div',
-      {
-        class: ['area', { over: isDraggedOver.value }],
-        onDragover: (event: DragEvent) => {
-          event.preventDefault()
-          isDraggedOver.value = true
-        },
-        onDragleave: () => (isDraggedOver.value = false),
-        onDrop: (event: DragEvent) => {
-          event.preventDefault()
-          isDraggedOver.value = false
-          onFiles(event.dataTransfer?.files)
-        },
-      },
-      [
-        h('label', [
-          'Drop trace files here, or choose them: ',
-          h('input', {
-            type: 'file',
-            multiple: true,
-            onChange: ({ target }: Event) => {
-              const input = target as HTMLInputElement
-              onFiles(input.files)
-              // Otherwise, choosing the same file again fires no event, and the old verdict stays.
-              input.value = ''
-            },
-          }),
+  onUnmounted(() => {
+    stop('')
+  })
+  return { phase, run, stop }
+}
+
+export const dropATrace = defineComponent(() => {
+  const output = ref<HTMLElement>()
+  const { phase, run, stop } = useCheck(() => {
+    output.value?.scrollIntoView({ block: phase.value.name === 'done' ? 'start' : 'nearest' })
+    // The button that started the check may be gone, and the focus with it.
+    output.value?.focus({ preventScroll: true })
+  })
+  const start = (entries: Entries): void => void run({ entries, followed: [] })
+  const isDragging = useDrops(start)
+  const content = (now: Phase): readonly (VNode | false)[] => {
+    if (now.name === 'idle') return []
+    if (now.name === 'checking')
+      return [
+        renderProgress(now.progress, () => {
+          stop('The check was canceled.')
+        }),
+      ]
+    const { entries, followed } = now.job
+    const labels = followed.map(({ label }) => label).join('; ')
+    return [
+      followed.length > 0 &&
+        h('p', { class: 'options' }, [
+          `You chose to ${labels}. `,
+          button('Undo', () => void run({ entries, followed: followed.slice(0, -1) })),
         ]),
-        h(
-          'button',
-          { type: 'button', onClick: () => void checkFiles(loadExample()) },
-          'Try an example',
-        ),
-      ],
-    )
-  return () =>
-    h('div', { class: 'drop-a-trace' }, [
-      dropZone(),
-      h('p', { role: 'status' }, status.value),
-      h('div', { ref: results, class: 'results' }, runs.value.map(renderRun)),
+      ...renderResults(now.results, (more) => void run({ entries, followed: [...followed, more] })),
+    ]
+  }
+  return () => {
+    const now = phase.value
+    return h('div', { class: 'drop-a-trace' }, [
+      renderChoices(start),
+      isDragging.value && h('div', { class: 'drop-target' }, 'Drop to check'),
+      h('div', { ref: output, class: 'results', tabindex: -1 }, [
+        h('p', { role: 'status' }, now.name === 'done' ? '' : now.status),
+        ...content(now),
+      ]),
     ])
+  }
 })

@@ -1,5 +1,7 @@
 /** Arranges the sections of a report for display above the trace viewer. */
-import type { DisplayedSection } from '../worker/check.ts'
+import type { FalseCondition } from '../../../src/report/run/FalseCondition.ts'
+import { bySeverity } from '../../../src/report/Severity.ts'
+import type { DisplayedRun, DisplayedSection } from '../worker/check.ts'
 
 /** A line of a report, with the lines that are indented below it, such as the witness lines. */
 export interface Paragraph {
@@ -8,6 +10,7 @@ export interface Paragraph {
 }
 
 export interface TraceFinding extends Omit<DisplayedSection, 'body'> {
+  readonly conditions: readonly FalseCondition[]
   readonly paragraphs: readonly Paragraph[]
 }
 
@@ -22,11 +25,19 @@ const paragraphsOf = (body: readonly string[]): readonly Paragraph[] =>
   })
 
 /**
- * Returns one finding per section, most serious first. After a failure, the other sections are
- * reduced to their headlines, because the trace viewer and the full report have the details.
+ * Returns one finding per section and per warning, most serious first. After a failure, the other section
+ * is reduced to its headline, because the trace viewer and the full report have the details.
  */
-export const findingsOf = (sections: readonly DisplayedSection[]): readonly TraceFinding[] =>
-  sections.map(({ body, ...section }, k) => ({
-    ...section,
-    paragraphs: k > 0 && sections[0]?.verdict === 'failed' ? [] : paragraphsOf(body),
+export const findingsOf = ({
+  sections,
+  warnings,
+  conditions,
+}: Pick<DisplayedRun, 'sections' | 'warnings' | 'conditions'>): readonly TraceFinding[] => {
+  const ranked = bySeverity([...sections, ...warnings], ({ severity }) => severity)
+  const isFailed = ranked[0]?.severity === 'failed'
+  return ranked.map(({ body, ...line }, k) => ({
+    ...line,
+    conditions: k === 0 ? conditions : [],
+    paragraphs: k > 0 && isFailed && line.severity !== 'warning' ? [] : paragraphsOf(body),
   }))
+}

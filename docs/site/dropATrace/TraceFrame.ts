@@ -1,12 +1,15 @@
 /**
- * Converts the checker's record of the last lines of a trace into the playground's display model.
+ * Converts the checker's record of the last lines of a trace into the playground's display model, in
+ * which each server appears under its short label.
  */
 import type {
   RecentHistory,
   RecentMessage,
   ServerSummary,
 } from '../../../src/check/RecentHistory.ts'
-import { serversAt } from '../../../src/report/run/Panel.ts'
+import { knownVariables, serversAt } from '../../../src/report/run/Panel.ts'
+import { createLabeler } from '../../../src/report/run/ServerLabels.ts'
+import type { MarkedSteps } from '../../../src/report/run/StepMarks.ts'
 import type { ChartStep, LabeledChart } from '../playground/Chart.ts'
 import { WAIT_PROGRESS } from '../playground/Timeline.ts'
 import { type DisplayRole, rpcOf, showRole } from '../playground/Display.ts'
@@ -62,9 +65,10 @@ const progressAt = (step: number, { sentAt, receivedAt }: RecentMessage): number
 }
 
 const spritesAt = (
-  { messages }: RecentHistory,
+  { servers, messages }: RecentHistory,
   step: number,
 ): readonly MessageSprite<RecentMessage>[] => {
+  const short = createLabeler(servers)
   const visible = messages.filter(
     ({ sentAt = Infinity, receivedAt = Infinity }) =>
       receivedAt === step || (sentAt <= step && receivedAt > step),
@@ -72,6 +76,8 @@ const spritesAt = (
   // Lost messages pile up in a long trace. They come last, and the chart shows all of them.
   return visible.slice(0, MAX_LANES).map((message, lane) => ({
     ...traceMessageLabel(message),
+    source: short(message.from),
+    dest: short(message.to),
     handle: message,
     lane,
     progress: progressAt(step, message),
@@ -80,45 +86,58 @@ const spritesAt = (
   }))
 }
 
-const serverFramesAt = (recent: RecentHistory, step: number): ReadonlyMap<string, ServerFrame> =>
-  new Map([...serversAt(recent, step)].map(([id, server]) => [id, serverFrameOf(server)]))
+/** Returns a value for each server after a step, keyed by the server's label. */
+const byLabel = <A>(
+  recent: RecentHistory,
+  step: number,
+  valueOf: (server: ServerSummary) => A,
+): ReadonlyMap<string, A> => {
+  const short = createLabeler(recent.servers)
+  return new Map([...serversAt(recent, step)].map(([id, server]) => [short(id), valueOf(server)]))
+}
 
-const variablesAt = (recent: RecentHistory, step: number): readonly VariableRow[] =>
-  (['votedFor', 'commitIndex'] as const).map((name) => ({
+const variablesAt = (recent: RecentHistory, step: number): readonly VariableRow[] => {
+  const short = createLabeler(recent.servers)
+  const labels = new Map(recent.servers.map((id) => [JSON.stringify(id), short(id)]))
+  return (['votedFor', 'commitIndex'] as const).map((name) => ({
     name,
-    values: new Map(
-      [...serversAt(recent, step)].map(([id, { variables, unsure }]) => [
-        id,
-        unsure.includes(name) ? '?' : (variables[name] ?? '?').replaceAll('"', ''),
-      ]),
-    ),
+    values: byLabel(recent, step, (server) => {
+      const value = knownVariables(server)[name] ?? '?'
+      return labels.get(value) ?? value.replaceAll('"', '')
+    }),
   }))
+}
 
 /** Returns the servers and in-flight messages to draw after `recent.steps[step]`. */
 export const traceFrameAt = (recent: RecentHistory, step: number): ClusterFrame<RecentMessage> => ({
-  servers: serverFramesAt(recent, step),
+  servers: byLabel(recent, step, serverFrameOf),
   messages: spritesAt(recent, step),
   variables: variablesAt(recent, step),
   partition: [],
 })
 
-const chartStepAt = (recent: RecentHistory, step: number): ChartStep => {
-  const { line = 0, server, actions = [], after } = recent.steps[step] ?? {}
+const chartStepAt = (recent: RecentHistory, step: number, isError: boolean): ChartStep => {
+  const { line = 0, server = '', actions = [] } = recent.steps[step] ?? {}
   // UpdateTerm precedes many handlers, and the color of the lane already shows it.
   const names = actions.length > 1 ? actions.filter((name) => name !== 'UpdateTerm') : actions
   return {
     number: line,
-    server,
-    isError: after === undefined,
+    server: createLabeler(recent.servers)(server),
+    isError,
     label: [...new Set(names)].join(', ') || 'no action',
-    statuses: serverFramesAt(recent, step),
+    statuses: byLabel(recent, step, serverFrameOf),
   }
 }
 
 /** Returns the trace's message sequence chart, omitting messages whose sending step is unknown. */
-export const traceChart = (recent: RecentHistory): LabeledChart => ({
-  servers: recent.servers,
-  messages: recent.messages.filter(({ sentAt }) => sentAt !== undefined),
-  downtimes: [],
-  stepAt: (step) => chartStepAt(recent, step),
-})
+export const traceChart = (recent: RecentHistory, marks: MarkedSteps['marks']): LabeledChart => {
+  const short = createLabeler(recent.servers)
+  return {
+    servers: recent.servers.map(short),
+    messages: recent.messages
+      .filter(({ sentAt }) => sentAt !== undefined)
+      .map((message) => ({ ...message, from: short(message.from), to: short(message.to) })),
+    downtimes: [],
+    stepAt: (step) => chartStepAt(recent, step, marks[step]?.[0]?.severity === 'failed'),
+  }
+}

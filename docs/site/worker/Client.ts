@@ -5,9 +5,7 @@
 import type { RecentHistory } from '../../../src/check/RecentHistory.ts'
 import type { AttemptedAction } from '../playground/AttemptedAction.ts'
 import type { ActionExplanation } from './ActionExplanation.ts'
-import type { DisplayedRun, TextFile } from './check.ts'
-
-export type { TextFile } from './check.ts'
+import type { CheckProgress, CheckRequest, DisplayedCheck, DisplayedRun } from './check.ts'
 
 /** A checked run without its functions, which cannot be copied out of the worker. */
 export interface SerializedRun extends Omit<DisplayedRun, 'recent'> {
@@ -22,18 +20,20 @@ export interface AttemptLocation {
 }
 
 export type WorkerRequest = { readonly id: number } & (
-  | { readonly method: 'check'; readonly payload: readonly TextFile[] }
+  | { readonly method: 'check'; readonly payload: CheckRequest }
   | { readonly method: 'explain'; readonly payload: AttemptedAction }
   | { readonly method: 'explainAt'; readonly payload: AttemptLocation }
 )
 
 export type WorkerResponse = { readonly id: number } & (
-  { readonly value: unknown } | { readonly error: string }
+  { readonly value: unknown } | { readonly error: string } | { readonly progress: CheckProgress }
 )
 
 interface PendingRequest {
   readonly resolve: (value: unknown) => void
   readonly reject: (error: Error) => void
+  /** Present for a check. */
+  readonly onProgress: ((progress: CheckProgress) => void) | undefined
 }
 
 const pending = new Map<number, PendingRequest>()
@@ -50,7 +50,11 @@ const rejectAll = (message: string): void => {
 const startWorker = (): Worker => {
   const started = new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' })
   started.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
-    const { resolve, reject } = pending.get(data.id) ?? {}
+    const { resolve, reject, onProgress } = pending.get(data.id) ?? {}
+    if ('progress' in data) {
+      onProgress?.(data.progress)
+      return
+    }
     pending.delete(data.id)
     if ('error' in data) reject?.(new Error(data.error))
     else resolve?.(data.value)
@@ -61,20 +65,32 @@ const startWorker = (): Worker => {
   return started
 }
 
-const callWorker = (request: Omit<WorkerRequest, 'id'>): Promise<unknown> =>
+const callWorker = (
+  request: Omit<WorkerRequest, 'id'>,
+  onProgress?: PendingRequest['onProgress'],
+): Promise<unknown> =>
   new Promise((resolve, reject) => {
     worker ??= startWorker()
     lastRequestId += 1
-    pending.set(lastRequestId, { resolve, reject })
+    pending.set(lastRequestId, { resolve, reject, onProgress })
     worker.postMessage({ ...request, id: lastRequestId })
   })
 
-/**
- * Checks traces as `raft-conformance check` does, and returns one result per run. Per-server trace
- * files from the same run are merged.
- */
-export const check = async (files: readonly TextFile[]): Promise<readonly SerializedRun[]> =>
-  (await callWorker({ method: 'check', payload: files })) as readonly SerializedRun[]
+/** Checks traces as `raft-conformance check` does. Call `cancelCheck` first if another check is running. */
+export const check = async (
+  request: CheckRequest,
+  onProgress: (progress: CheckProgress) => void,
+): Promise<DisplayedCheck<SerializedRun>> =>
+  (await callWorker(
+    { method: 'check', payload: request },
+    onProgress,
+  )) as DisplayedCheck<SerializedRun>
+
+/** Rejects the running check, if any. A busy worker reads no messages, so it is terminated. */
+export const cancelCheck = (): void => {
+  if ([...pending.values()].some(({ onProgress }) => onProgress !== undefined))
+    rejectAll('the check was canceled')
+}
 
 /**
  * Evaluates the conditions of an action in a given cluster state.

@@ -1,7 +1,7 @@
 /** The Web Worker's entry point. Checks run off the main thread to keep the page responsive. */
 import { specializedFiles } from 'virtual:specialized-raft'
 import { explainAction } from './ActionExplanation.ts'
-import { check, type DisplayedRun, type TextFile } from './check.ts'
+import { check, type CheckRequest, type DisplayedCheck, type DisplayedRun } from './check.ts'
 import type { WorkerResponse, WorkerRequest, SerializedRun } from './Client.ts'
 import { createExplainer } from './Explainer.ts'
 import { specializedFileOf, type SpecializedRaft } from './SpecializedRaft.ts'
@@ -13,8 +13,6 @@ const explain = createExplainer(async (options) => {
 
 /** The results of the most recent check, kept to serve `explainAt` requests. */
 let runs: readonly DisplayedRun[] = []
-/** The ID of the most recent `check` request. */
-let latestCheckId = 0
 
 const serializeRun = ({ recent, ...run }: DisplayedRun): SerializedRun => {
   if (recent === undefined) return run
@@ -22,17 +20,21 @@ const serializeRun = ({ recent, ...run }: DisplayedRun): SerializedRun => {
   return { ...run, recent: data }
 }
 
-/**
- * Checks the files. If checks overlap, only the results of the latest request are kept in `runs`.
- */
+const PROGRESS_INTERVAL_MS = 100
+
 const checkFiles = async (
   id: number,
-  files: readonly TextFile[],
-): Promise<readonly SerializedRun[]> => {
-  latestCheckId = id
-  const results = await check(files)
-  if (latestCheckId === id) runs = results
-  return results.map(serializeRun)
+  request: CheckRequest,
+): Promise<DisplayedCheck<SerializedRun>> => {
+  let reportedAt = -Infinity
+  runs = []
+  const results = await check(request, (progress) => {
+    if (performance.now() < reportedAt + PROGRESS_INTERVAL_MS) return
+    reportedAt = performance.now()
+    postMessage({ id, progress } satisfies WorkerResponse)
+  })
+  runs = results.runs
+  return { ...results, runs: runs.map(serializeRun) }
 }
 
 const dispatch = async (request: WorkerRequest): Promise<unknown> => {

@@ -1,12 +1,12 @@
 /** The `check` command, which validates traces against the TLA+ specification. */
 import { Option } from 'commander'
-import * as E from 'fp-ts/lib/Either.js'
 import { MAX_PREFIX_LINES } from '../../check/runs/SearchRun.ts'
 import { defaultLimits } from '../../check/state/CheckerState.ts'
 import type { Verdict } from '../../check/Verdict.ts'
 import { checkedRunToJson, showLineExplanation } from '../../report/Check.ts'
 import { count } from '../../report/Format.ts'
 import { suiteReport } from '../../report/Suite.ts'
+import { partitionRuns } from '../../report/Summary.ts'
 import { outcomeOf, showPlace } from '../../report/TraceOutcome.ts'
 import { EXIT_FAILED, EXIT_INCONCLUSIVE, EXIT_OK, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
@@ -20,7 +20,7 @@ import {
   type Subcommand,
 } from '../Subcommand.ts'
 import { runsArgument } from '../TraceFiles.ts'
-import { checkEach, type CheckFilesOptions, emptyRunNames } from './checkEach.ts'
+import { checkEach, type CheckFilesOptions } from './checkEach.ts'
 import { htmlOption, junitOption, type ReportOptions, writeReports } from './CheckReports.ts'
 import { prepareOutputs } from './prepareOutputs.ts'
 
@@ -56,10 +56,7 @@ export const runCheck = async (
       `${at === undefined ? run : `${at.file}:${at.line}`}: safety: violates ${rule} (still checking)`,
     toJson: checkedRunToJson,
     summarize: (results) => {
-      const runs = results.flatMap(({ outcome }) => (E.isRight(outcome) ? [outcome.right] : []))
-      const empty = emptyRunNames(results)
-      const unusable = results.length - runs.length - empty.length
-      const suite = suiteReport(runs, { unusable, empty }, options)
+      const suite = suiteReport(...partitionRuns(results), options)
       return {
         text: suite.text,
         json: suite.unmet === undefined ? [] : [suite.unmet.json],

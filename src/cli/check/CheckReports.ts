@@ -5,6 +5,7 @@ import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { isEmptyRun } from '../../check/runs/checkRuns.ts'
 import { junitOf } from '../../report/Junit.ts'
 import type { SuiteReport } from '../../report/Suite.ts'
+import type { CheckSummary } from '../../report/Summary.ts'
 import { emptyRun, outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
 import { reportToGitHub } from './GitHubActions.ts'
 import type { Io } from '../io/Io.ts'
@@ -27,7 +28,7 @@ export const junitOption = (): Option =>
 export const htmlOption = (): Option =>
   new Option(
     '--html <file>',
-    `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not pass (or in the first trace, if all pass)`,
+    `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the run with the most serious finding (or in the first run, if there is none)`,
   ).argParser(outputPath)
 
 const outcomeOfResult = ({ file, outcome }: RunOutcome, verbose?: boolean): TraceOutcome => {
@@ -40,14 +41,13 @@ const outcomeOfResult = ({ file, outcome }: RunOutcome, verbose?: boolean): Trac
 const writeHtmlReport = async (
   io: Io,
   file: string,
-  results: readonly RunOutcome[],
+  summary: CheckSummary,
 ): Promise<E.Either<Problem, void>> => {
-  const traces = RA.rights(results.map(({ outcome }) => outcome))
-  const shown = traces.find(({ verdict }) => verdict !== 'passed') ?? traces[0]
+  const [shown] = summary.runs
   if (shown?.recent === undefined)
     return E.left({ file, message: 'not written because no trace could be checked' })
   const { runPage } = await import('../../report/run/Page.ts')
-  return io.writeText(file, runPage(shown, shown.recent))
+  return io.writeText(file, runPage(shown, shown.recent, summary))
 }
 
 /**
@@ -58,7 +58,7 @@ export const writeReports = async (
   io: Io,
   { junit, html, verbose }: ReportOptions,
   results: readonly RunOutcome[],
-  { coverage, unmet }: SuiteReport,
+  { summary, coverage, unmet }: SuiteReport,
 ): Promise<readonly Problem[]> => {
   const outcomes = results.map((result) => outcomeOfResult(result, verbose))
   return RA.lefts([
@@ -69,6 +69,6 @@ export const writeReports = async (
           junit,
           junitOf('raft-conformance', outcomes.concat(unmet?.outcome ?? [])),
         ),
-    html === undefined ? E.right(undefined) : await writeHtmlReport(io, html, results),
+    html === undefined ? E.right(undefined) : await writeHtmlReport(io, html, summary),
   ])
 }

@@ -5,16 +5,13 @@
 import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import {
-  type CheckedRun,
-  checkRun,
-  type EarlyViolation,
-  type RunOptions,
-} from '../../check/runs/checkRun.ts'
+import { checkRun, type EarlyViolation, type RunOptions } from '../../check/runs/checkRun.ts'
 import type { PendingRun } from '../../check/runs/checkRuns.ts'
 import { createGroupSelector } from '../../check/runs/Groups.ts'
 import { mapFiles, type RunFiles } from '../../check/runs/PerServerRun.ts'
 import type { ReportedRun } from '../../report/Check.ts'
+import type { ResultSeverity } from '../../report/Severity.ts'
+import { severityOf } from '../../report/Summary.ts'
 import type { Io, WorkerThread } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { fileSource } from '../TraceFiles.ts'
@@ -118,7 +115,7 @@ const workersWanted = (
 }
 
 /**
- * Wraps `resultOf` so that the first run with each verdict has its recent steps, because the HTML report
+ * Wraps `resultOf` so that the first run of each severity has its recent steps, because the HTML report
  * shows one of those runs. A worker cannot send the steps, so such a run is checked again.
  */
 const withRecentSteps = (
@@ -126,25 +123,25 @@ const withRecentSteps = (
   pending: readonly PendingRun[],
   resultOf: RunPool['resultOf'],
 ): RunPool['resultOf'] => {
-  const verdicts = new Set<CheckedRun['verdict']>()
+  const seen = new Set<ResultSeverity>()
   return async (index) => {
     const checked = await resultOf(index)
-    if (E.isLeft(checked) || verdicts.has(checked.right.verdict)) return checked
-    verdicts.add(checked.right.verdict)
+    if (E.isLeft(checked) || seen.has(severityOf(checked.right))) return checked
+    seen.add(severityOf(checked.right))
     return checked.right.recent ? checked : timed(io, (pending[index] as PendingRun).check)
   }
 }
 
 /**
- * Returns a function that removes the recent steps from all but the first run with each verdict.
+ * Returns a function that removes the recent steps from all but the first run of each severity.
  * Otherwise, `--html` would keep the states of every run in memory.
  */
 const createStepsFilter = (): ((checked: Checked) => Checked) => {
-  const verdicts = new Set<CheckedRun['verdict']>()
+  const seen = new Set<ResultSeverity>()
   return E.map((run: ReportedRun) => {
     const { recent: _recent, ...rest } = run
-    if (verdicts.has(run.verdict)) return rest
-    verdicts.add(run.verdict)
+    if (seen.has(severityOf(run))) return rest
+    seen.add(severityOf(run))
     return run
   })
 }

@@ -2,6 +2,7 @@
 import type { RecentHistory } from '../../check/RecentHistory.ts'
 import { type Downtime, layOutChart } from '../ChartLayout.ts'
 import { element, type Markup } from '../Markup.ts'
+import type { MarkedSteps } from './StepMarks.ts'
 
 /** The height in pixels of a row, both in the chart and in the list of steps next to it. */
 export const ROW = 28
@@ -58,7 +59,7 @@ const downtimesOf = ({ steps }: RecentHistory): readonly Downtime[] =>
   })
 
 /** Returns the chart as SVG. Screen readers skip it and use the list of steps instead. */
-export const chart = (recent: RecentHistory): Markup => {
+export const chart = (recent: RecentHistory, { marks }: MarkedSteps): Markup => {
   const { servers, steps, messages } = recent
   const { lanes, arrows, stubs } = layOutChart(
     { servers, messages, downtimes: downtimesOf(recent) },
@@ -82,8 +83,9 @@ export const chart = (recent: RecentHistory): Markup => {
     ...stubs.map(({ fromLane, sentAt, direction }) =>
       stub(x(fromLane), y(sentAt), direction, `message${stepClasses(sentAt)}`),
     ),
-    ...steps.map(({ server, after, actions }, row) => {
-      const kind = after === undefined ? 'wrong' : actions.includes('Restart') ? 'restart' : 'dot'
+    ...steps.map(({ server, actions }, row) => {
+      const isWrong = marks[row]?.[0]?.severity === 'failed'
+      const kind = isWrong ? 'wrong' : actions.includes('Restart') ? 'restart' : 'dot'
       const center = { cx: x(servers.indexOf(server)), cy: y(row) }
       return element('circle', { class: `${kind}${stepClasses(row)}`, ...center, r: 4 })
     }),

@@ -2,7 +2,6 @@
 import type { Reason } from '../../check/reasons/Divergence.ts'
 import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
-import type { TraceLocation } from '../../safety/Findings.ts'
 import { sectionsOf } from '../Check.ts'
 import { showAssessment } from '../Deviations.ts'
 import { mostSeriousFirst } from '../ReportSection.ts'
@@ -11,6 +10,7 @@ import { describeDeviation, showBrokenRule } from '../DivergenceSummary.ts'
 import { showLoggingMistake } from '../LoggingMistakes.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 import { type FalseCondition, falseConditionsOf, reasonFor } from './FalseCondition.ts'
+import type { StepMark } from './StepMarks.ts'
 
 const condition = ({ text, place, values, error }: FalseCondition): Markup =>
   element(
@@ -40,17 +40,21 @@ const showDeviation = (deviation: DeviationGroup, reason: Reason) => [
   ]),
 ]
 
-/** The most serious finding of a run. */
-export interface PageFailure {
-  readonly at: TraceLocation | undefined
-  /** A one-line summary, shown in the step's row. */
-  readonly summary: string
-  /** The full explanation, shown in the step's detail panel. */
-  readonly explanation: Markup
-}
+/** Renders the findings at a step other than that of the most serious finding. */
+export const explainMarks = (marks: readonly StepMark[]): Markup | undefined =>
+  marks.length === 0
+    ? undefined
+    : element(
+        'div',
+        { class: 'marks' },
+        ...marks.flatMap(({ severity, headline, sentences }) => [
+          element('h3', { class: severity }, headline),
+          ...sentences.map((text) => element('p', {}, text)),
+        ]),
+      )
 
-/** Returns the location and explanation of the most serious finding, or undefined if none. */
-export const failureOf = (checked: CheckedRun): PageFailure | undefined => {
+/** Renders the explanation of the most serious finding, or returns undefined if there is none. */
+export const explainFailure = (checked: CheckedRun): Markup | undefined => {
   const sections = mostSeriousFirst(sectionsOf(checked)).filter(
     ({ verdict }) => verdict !== 'passed',
   )
@@ -71,9 +75,5 @@ export const failureOf = (checked: CheckedRun): PageFailure | undefined => {
   const hints = checked.loggingMistake
     ? showLoggingMistake(checked.loggingMistake).map(sentence)
     : []
-  return {
-    at: first.at,
-    summary: first.headline,
-    explanation: element('div', { class: 'explanation' }, ...conditions, ...hints, ...parts),
-  }
+  return element('div', { class: 'explanation' }, ...conditions, ...hints, ...parts)
 }

@@ -41,7 +41,10 @@ const unsentOf = (reason: Reason): readonly FalseCondition[] => {
 }
 
 /** Returns the reason for one deviation, without the fields that belong to others on its line. */
-export const reasonFor = ({ name, divergence }: DeviationGroup): Reason | undefined => {
+export const reasonFor = ({
+  name,
+  divergence,
+}: Pick<DeviationGroup, 'name' | 'divergence'>): Reason | undefined => {
   const { reason } = divergence?.unexplained.find((each) => each.name === name) ?? {}
   if (reason === undefined) return divergence?.reasons[0]
   if (!('differences' in reason)) return reason

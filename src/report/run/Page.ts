@@ -3,32 +3,27 @@
  * resources (ADR 0011). The steps form a radio button group, so browsers provide arrow key
  * navigation, and CSS shows the detail panel of the selected step.
  */
-import type {
-  RecentHistory,
-  RecentMessage,
-  RecentStep,
-  ServerSummary,
-} from '../../check/RecentHistory.ts'
+import type { RecentHistory, RecentStep, ServerSummary } from '../../check/RecentHistory.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
-import { locate } from '../../check/runs/PerServerRun.ts'
-import { locationOf, type ReportedRun, sectionsOf } from '../Check.ts'
+import type { ReportedRun } from '../Check.ts'
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
+import { symbolOf } from '../Severity.ts'
+import { type FirstScreen, showVerdictLine, type VerdictLine, verdictLinesOf } from '../Summary.ts'
 import { outcomeOf, showPlace } from '../TraceOutcome.ts'
 import { chart, chartWidth, laneAt } from './Chart.ts'
-import { failureOf, type PageFailure } from './Explanation.ts'
-import { changes, logStrip, panel } from './Panel.ts'
+import { explainFailure, explainMarks } from './Explanation.ts'
+import { changes, type LabeledHistory, logStrip, panel, showKnown } from './Panel.ts'
+import { createLabeler, showLabelKey } from './ServerLabels.ts'
+import { type MarkedSteps, markSteps, type StepMark } from './StepMarks.ts'
 import { styleFor } from './Style.ts'
-
-const received = (message: RecentMessage | undefined): readonly Markup[] =>
-  message === undefined ? [] : [element('span', { class: 'received' }, `from ${message.from}`)]
 
 /** The variables whose changes appear in a step's row, in display order, with their renderers. */
 const ROW_VARIABLES = new Map<string, (server: ServerSummary) => readonly (string | Markup)[]>([
-  ['role', ({ role }) => [role]],
-  ['currentTerm', ({ currentTerm }) => [`term ${currentTerm}`]],
+  ['role', (server) => [server.unsure.includes('role') ? 'role ?' : server.role]],
+  ['currentTerm', (server) => [`term ${showKnown(server, 'currentTerm')}`]],
   ['log', (server) => ['log ', logStrip(server)]],
-  ['commitIndex', ({ commitIndex }) => [`commit ${commitIndex}`]],
+  ['commitIndex', (server) => [`commit ${showKnown(server, 'commitIndex')}`]],
 ])
 
 const changed = (step: RecentStep): readonly Markup[] => {
@@ -46,21 +41,25 @@ const mainActions = ({ actions }: RecentStep): readonly string[] => {
   return main.length === 0 ? actions : main
 }
 
-const row = (recent: RecentHistory, at: number, failure: string | undefined): readonly Markup[] => {
+const row = (recent: LabeledHistory, at: number, mark: StepMark | undefined): readonly Markup[] => {
   const step = recent.steps[at]
   if (step === undefined) throw new Error(`no step at index ${at}`)
-  const message = recent.messages.find(({ receivedAt }) => receivedAt === at)
+  const { from } = recent.messages.find(({ receivedAt }) => receivedAt === at) ?? {}
   return [
     element('span', { class: 'number' }, String(step.line)),
     element('span', { class: 'gap' }),
-    element('strong', {}, step.server),
+    element('strong', { title: step.server }, recent.labelOf(step.server)),
     element('span', { class: 'actions' }, mainActions(step).join(', ')),
-    ...received(message),
-    ...(failure === undefined ? changed(step) : [element('em', {}, `✗ ${failure}`)]),
+    ...(from === undefined
+      ? []
+      : [element('span', { class: 'received', title: from }, `from ${recent.labelOf(from)}`)]),
+    ...(mark === undefined || mark.severity === 'passed'
+      ? changed(step)
+      : [element('em', { class: mark.severity }, `${symbolOf(mark.severity)} ${mark.headline}`)]),
   ]
 }
 
-const lanes = ({ servers }: RecentHistory): Markup =>
+const lanes = ({ servers, labelOf }: LabeledHistory): Markup =>
   element(
     'div',
     { class: 'lanes', 'aria-hidden': 'true' },
@@ -69,34 +68,27 @@ const lanes = ({ servers }: RecentHistory): Markup =>
       element(
         'span',
         { class: 'lane-name', style: `left:${laneAt(servers.length, lane)}px`, title: server },
-        server,
+        labelOf(server),
       ),
     ),
   )
 
 /**
- * Returns true if the failure is at the given step. A failure in the header or in merging
- * per-server files may belong to none of the displayed steps.
- */
-const isAtStep = (
-  { run }: ReportedRun,
-  { at }: PageFailure,
-  step: RecentStep | undefined,
-): boolean => step !== undefined && at?.line === step.line && at.file === locate(run, step).file
-
-/**
- * Renders the list of steps, with the last step selected.
+ * Renders the list of steps. The step with the most serious finding is selected, or else the last one.
  *
- * @param failure the failure to show on the last step, if any
+ * @param failure the explanation of that finding
  */
-const steps = (recent: RecentHistory, failure: PageFailure | undefined): Markup => {
-  const last = recent.steps.length - 1
+const steps = (
+  recent: LabeledHistory,
+  { marks, failing }: MarkedSteps,
+  failure: Markup | undefined,
+): Markup => {
+  const selected = failing ?? marks.length - 1
   return element(
     'ol',
     { class: 'steps' },
-    ...recent.steps.map((_, at) => {
-      const here = at === last ? failure : undefined
-      return element(
+    ...marks.map((here, at) =>
+      element(
         'li',
         {},
         element('input', {
@@ -104,13 +96,13 @@ const steps = (recent: RecentHistory, failure: PageFailure | undefined): Markup 
           name: 'step',
           id: `step${at}`,
           autocomplete: 'off',
-          checked: at === last,
-          autofocus: at === last,
+          checked: at === selected,
+          autofocus: at === selected,
         }),
-        element('label', { for: `step${at}` }, ...row(recent, at, here?.summary)),
-        panel(recent, at, here?.explanation),
-      )
-    }),
+        element('label', { for: `step${at}` }, ...row(recent, at, here[0])),
+        panel(recent, at, at === failing ? failure : explainMarks(here)),
+      ),
+    ),
   )
 }
 
@@ -135,50 +127,71 @@ const KEYBOARD_HELP =
   'Use the arrow keys to step through the run, Tab to enter the details panel, and Shift+Tab to go back.'
 
 const LEGEND =
-  '○ marks a restart, and × marks a message that was not received. Each log shows the terms of its last entries, with committed entries underlined.'
+  '○ marks a restart, and × marks a message that was not received. Each log shows the terms of its last entries, with committed entries underlined. ? stands for a value that the trace does not determine.'
 
-/** Renders the safety and conformance verdicts in the order of the text report. */
-const headlines = (trace: ReportedRun): readonly Markup[] =>
-  sectionsOf(trace).map((section, k) =>
+/**
+ * Renders the summary, followed by the other verdicts of the displayed run.
+ *
+ * @param failure the explanation of a finding that is at none of the displayed steps
+ */
+const header = (
+  trace: ReportedRun,
+  { severity, counts, first, notices }: FirstScreen,
+  failure: Markup | undefined,
+): Markup => {
+  const lines = [first ?? [], notices, verdictLinesOf(trace)].flat()
+  const texts = lines.map(showVerdictLine)
+  const verdict = (line: VerdictLine): Markup =>
     element(
-      k === 0 ? 'h1' : 'p',
-      { class: `verdict ${section.verdict}` },
-      `${locationOf(trace, section)}: ${section.headline}`,
-    ),
-  )
-
-const header = (trace: ReportedRun, shown: number, headerNotes: readonly Markup[]): Markup => {
-  const omitted = trace.safety.events - shown
-  const earlier = `${plural(omitted, 'other step is', 'other steps are')} not shown.`
+      line === first ? 'h1' : 'p',
+      { class: `verdict ${line.severity}` },
+      showVerdictLine(line),
+    )
   return element(
     'header',
-    {},
-    ...headlines(trace),
-    element('p', {}, KEYBOARD_HELP),
-    ...(omitted > 0 ? [element('p', {}, earlier)] : []),
-    ...headerNotes,
+    { class: severity },
+    ...(counts === undefined ? [] : [element(first ? 'p' : 'h1', { class: 'counts' }, counts)]),
+    ...lines.filter((line, k) => texts.indexOf(showVerdictLine(line)) === k).map(verdict),
+    ...(failure === undefined ? [] : [failure]),
   )
 }
 
-const footer = (text: readonly string[]): Markup => {
+const footer = (trace: ReportedRun, recent: RecentHistory, text: readonly string[]): Markup => {
+  const omitted = trace.safety.events - recent.steps.length
+  const notes = [
+    ...showLabelKey(recent.servers),
+    ...(omitted > 0 ? [`${plural(omitted, 'other step is', 'other steps are')} not shown.`] : []),
+    KEYBOARD_HELP,
+    LEGEND,
+  ]
   const summary = element('summary', {}, 'Full report')
   const details = element('details', {}, summary, element('pre', {}, textOf(text)))
-  return element('footer', {}, element('p', {}, LEGEND), details)
+  return element('footer', {}, ...notes.map((note) => element('p', {}, note)), details)
 }
 
-/** Returns the complete HTML document that shows a checked run's verdict and recent steps. */
-export const runPage = (trace: ReportedRun, recent: RecentHistory): string => {
+/** Returns the complete HTML document that shows the summary of a check, and one run's recent steps. */
+export const runPage = (
+  trace: ReportedRun,
+  recent: RecentHistory,
+  summary: FirstScreen,
+): string => {
   const outcome = outcomeOf(trace, true)
-  const title = `${showPlace(outcome)}: ${outcome.headline}`
-  const failure = failureOf(trace)
-  const stepFailure = failure && isAtStep(trace, failure, recent.steps.at(-1)) ? failure : undefined
-  const headerNotes = failure === undefined || failure === stepFailure ? [] : [failure.explanation]
+  const title = summary.counts ?? `${showPlace(outcome)}: ${outcome.headline}`
+  const labeled = { ...recent, labelOf: createLabeler(recent.servers) }
+  const marked = markSteps(trace, recent)
+  const failure = explainFailure(trace)
   const body = element(
     'body',
     {},
-    header(trace, recent.steps.length, headerNotes),
-    element('main', {}, lanes(recent), chart(recent), steps(recent, stepFailure)),
-    footer(outcome.text),
+    header(trace, summary, marked.failing === undefined ? failure : undefined),
+    element(
+      'main',
+      {},
+      lanes(labeled),
+      chart(recent, marked),
+      steps(labeled, marked, failure),
+      footer(trace, recent, outcome.text),
+    ),
   )
   return `<!doctype html>\n${element('html', { lang: 'en' }, head(title, recent), body).markup}\n`
 }

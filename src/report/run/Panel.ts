@@ -7,6 +7,33 @@ import type { RecentHistory, RecentStep, ServerSummary } from '../../check/Recen
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
+/** The steps to show, and the short label of each server. */
+export interface LabeledHistory extends RecentHistory {
+  readonly labelOf: (server: string) => string
+}
+
+const UNKNOWN = '?'
+
+/** Returns a server's variables in TLA+ syntax, with "?" for those that the trace does not determine. */
+export const knownVariables = ({
+  variables,
+  unsure,
+}: ServerSummary): Readonly<Record<string, string>> => ({
+  ...variables,
+  ...Object.fromEntries(
+    unsure
+      .map((name) => (name === 'stored' ? 'durableIndex' : name))
+      .filter((name) => name in variables)
+      .map((name) => [name, UNKNOWN]),
+  ),
+})
+
+/** Formats a server's role, term or commitIndex, or returns "?" if the trace does not determine it. */
+export const showKnown = (
+  server: ServerSummary,
+  name: 'role' | 'currentTerm' | 'commitIndex',
+): string => (server.unsure.includes(name) ? UNKNOWN : String(server[name]))
+
 /** Returns the indexes of a log's last entries. */
 const indexesOf = ({ lastEntries, entriesBefore }: ServerSummary): readonly number[] =>
   lastEntries.map((_, k) => entriesBefore + k + 1)
@@ -19,7 +46,7 @@ const entryAt = (server: ServerSummary, index: number): Markup | string => {
   if (index <= server.entriesBefore) return '…'
   const entry = server.lastEntries[index - server.entriesBefore - 1]
   if (entry === undefined) return ''
-  if (index > server.sureUpTo) return element('b', { class: 't0' }, '?')
+  if (index > server.sureUpTo) return element('b', { class: 't0' }, UNKNOWN)
   const name = `t${entry.term % 8}${index <= server.commitIndex ? ' c' : ''}`
   return element('b', { class: name }, String(entry.term))
 }
@@ -50,13 +77,15 @@ const variableRow = (name: string, value: string, before: string | undefined): M
   )
 
 /** Returns the variables that a step changed, each mapped to its previous value. */
-export const changes = ({ before, after = before }: RecentStep): ReadonlyMap<string, string> =>
-  new Map(
-    Object.entries(before.variables).filter(([name, value]) => after.variables[name] !== value),
+export const changes = ({ before, after = before }: RecentStep): ReadonlyMap<string, string> => {
+  const values = knownVariables(after)
+  return new Map(
+    Object.entries(knownVariables(before)).filter(([name, value]) => values[name] !== value),
   )
+}
 
 const variables = (step: RecentStep): readonly Markup[] => {
-  const { variables: values } = step.after ?? step.before
+  const values = knownVariables(step.after ?? step.before)
   const changed = changes(step)
   const all = Object.entries(values)
   const isShown = (name: string): boolean => isAlwaysShown(name) || changed.has(name)
@@ -102,7 +131,7 @@ const columnsOf = (servers: readonly ServerSummary[]): readonly number[] => {
 }
 
 /** Renders one row per server, with the logs aligned by index. */
-const cluster = (recent: RecentHistory, at: number): Markup => {
+const cluster = (recent: LabeledHistory, at: number): Markup => {
   const servers = serversAt(recent, at)
   const columns = columnsOf([...servers.values()])
   const headings = ['server', 'role', 'term', 'commit', ...columns.map(String)]
@@ -114,10 +143,10 @@ const cluster = (recent: RecentHistory, at: number): Markup => {
       element(
         'tr',
         { class: id === recent.steps[at]?.server ? 'acts' : undefined },
-        element('th', { scope: 'row' }, id),
-        element('td', {}, server.role),
-        element('td', { class: 'number' }, String(server.currentTerm)),
-        element('td', { class: 'number' }, String(server.commitIndex)),
+        element('th', { scope: 'row', title: id }, recent.labelOf(id)),
+        element('td', {}, showKnown(server, 'role')),
+        element('td', { class: 'number' }, showKnown(server, 'currentTerm')),
+        element('td', { class: 'number' }, showKnown(server, 'commitIndex')),
         ...columns.map((index) => element('td', {}, entryAt(server, index))),
       ),
     ),
@@ -127,10 +156,10 @@ const cluster = (recent: RecentHistory, at: number): Markup => {
 /**
  * Renders the detail panel for the step at index `at`. Throws if there is no such step.
  *
- * @param explanation the explanation of the step's failure, if it failed
+ * @param explanation the explanation of the findings at the step, if there are any
  */
 export const panel = (
-  recent: RecentHistory,
+  recent: LabeledHistory,
   at: number,
   explanation: Markup | undefined,
 ): Markup => {
@@ -145,10 +174,10 @@ export const panel = (
     element(
       'h2',
       {},
-      `Line ${line}: ${server}${actions.length === 0 ? '' : `, ${actions.join(', ')}`}`,
+      `Line ${line}: ${recent.labelOf(server)}${actions.length === 0 ? '' : `, ${actions.join(', ')}`}`,
     ),
     ...(explanation === undefined ? [] : [explanation]),
-    element('h3', {}, `${server} ${when} this line${choice}`),
+    element('h3', {}, `${recent.labelOf(server)} ${when} this line${choice}`),
     ...variables(step),
     element('h3', {}, `All servers ${when} this line, with the term at each log index`),
     cluster(recent, at),

@@ -112,7 +112,7 @@ for (let list; ; ) list = { list }`
     t.deepEqual(output, (await runWith(['check', suite])).output)
   }))
 
-test('only the first run with each verdict keeps its steps for the HTML report', async (t) => {
+test('only the first run of each severity keeps its steps for the HTML report', async (t) => {
   const options = { collect: ['recent'], separateRuns: true } as const
   const sources = [RUNS.benign, RUNS.benign, RUNS.unexplained].map((lines, k) =>
     textSource(`${k}`, traceOf(lines)),

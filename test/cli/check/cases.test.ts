@@ -1,10 +1,11 @@
 /** Tests traces that once got an unhelpful report, or different verdicts from different tools. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { check as checkOnSite } from '../../../docs/site/worker/check.ts'
 import { showSection } from '../../../src/report/ReportSection.ts'
 import { main } from '../../../src/cli/program.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
+import { showVerdictLine } from '../../../src/report/Summary.ts'
+import { checkOnSite } from '../../site/dropATrace/checkOnSite.ts'
 import { isFullRun, sweep } from '../../Sweep.ts'
 import { specIo } from '../specIo.ts'
 import { checkFiles, checkText, headlinesOf, RUNS, traceOf } from './RunCheck.ts'
@@ -92,16 +93,16 @@ test('a file, standard input, checkTrace and the site give the same results', as
     const report = VERDICTS[code] === 'unusable' ? stdout + stderr : stdout
     const { verdict, explanation } = await checkTrace({ '-': text })
     t.deepEqual([verdict, explanation], [VERDICTS[code], report])
-    const runs = await checkOnSite([{ name: '-', text }])
+    const { summary, runs } = await checkOnSite({ '-': text })
     const lines = runs.flatMap(({ sections, notes }) => [
-      ...sections.flatMap(({ verdict, location, headline, body }) =>
-        verdict === 'unusable' ? body : showSection(location, { verdict, headline, body }),
-      ),
+      ...sections.flatMap((section) => showSection(section.location, section)),
       ...notes,
     ])
-    // The site shows each run by itself, without a summary.
-    if (runs.length === 1) t.is(`${lines.join('\n')}\n`, withoutSummary(report))
-    t.is(runs.find((run) => run.verdict !== 'passed')?.verdict ?? 'passed', verdict)
+    const problems = summary.first?.severity === 'unusable' ? [showVerdictLine(summary.first)] : []
+    // The site lays out the runs of a suite in its own way.
+    if (summary.counts === undefined)
+      t.is(`${[...lines, ...problems].join('\n')}\n`, withoutSummary(report))
+    t.is(summary.severity.replace('warning', 'passed'), verdict)
     codes.add(code)
   }
   if (isFullRun) t.deepEqual([...codes].toSorted(), [0, 1, 2, 3])

@@ -96,7 +96,10 @@ test('a safety violation after a deviation is reported and minimized', async (t)
     /^run\.ndjson:10: safety: violates AcknowledgedEntriesKept\n {2}s3 no longer has entry 1/,
   )
   t.true(files.get('cause.ndjson')?.endsWith(forgets))
-  t.regex(files.get('run.html') ?? '', /<em>✗ safety: violates AcknowledgedEntriesKept<\/em>/)
+  t.regex(
+    files.get('run.html') ?? '',
+    /<em class="failed">✕ safety: violates AcknowledgedEntriesKept<\/em>/,
+  )
 })
 
 test('the HTML report ends at a violation that comes after an unexplained deviation', async (t) => {

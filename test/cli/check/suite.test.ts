@@ -180,7 +180,7 @@ test('a suite shows every kind of note on its passing runs', async (t) => {
     tornLines: [{ ...at, line }],
   }))
   const unordered = { ...passed, safety: { ...passed.safety, outOfOrderAt: at } }
-  const text = suiteReport([...torn, unordered], { unusable: 0, empty: [] }, {}).text.join('\n')
+  const text = suiteReport([...torn, unordered], { unusable: [], empty: [] }, {}).text.join('\n')
   t.regex(text, /a:7 receives a response before/)
   t.regex(text, /is incomplete.*\n {2}and 17 more/)
 })

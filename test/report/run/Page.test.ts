@@ -4,6 +4,7 @@ import test from 'ava'
 import type { CheckedRun, RunOptions } from '../../../src/check/runs/checkRun.ts'
 import type { RecentHistory, RecentStep, ServerSummary } from '../../../src/check/RecentHistory.ts'
 import { runPage } from '../../../src/report/run/Page.ts'
+import { summarize } from '../../../src/report/Summary.ts'
 import { RUNS, traceOf } from '../../cli/check/RunCheck.ts'
 import { checkedRun } from '../checkedRun.ts'
 
@@ -41,6 +42,7 @@ const step = (line: number, id: string, given: Partial<RecentStep> = {}): Recent
   server: id,
   actions: ['UpdateTerm', 'HandleAppendEntriesRequest'],
   tried: [],
+  deviations: [],
   logged: `{"server":"${id}"}`,
   before: server,
   after: server,
@@ -76,7 +78,7 @@ const conforming = await checkedRun(traceOf(RUNS.conforming))
 
 /** Returns the page for a checked run, with its own steps unless it recorded none. */
 const pageOf = (checked: CheckedRun, shown: RecentHistory = checked.recent ?? recent): string =>
-  runPage(checked, shown)
+  runPage(checked, shown, summarize([checked], { unusable: [], empty: [] }))
 
 const pageOfTrace = async (text: string, options: RunOptions = {}): Promise<string> =>
   pageOf(await checkedRun(text, { collect: ['recent'], ...options }))
@@ -89,10 +91,12 @@ const textsOf = (page: string, className: string): readonly string[] =>
     ),
   ].map(([, text = '']) => text.replace(/<[^>]*>/g, ''))
 
+const dotsOf = (page: string): readonly string[] => page.match(/(?<=<circle class=")\w+/g) ?? []
+
 test('the failing step shows the violation in its row and the false conjunct in its panel', (t) => {
   const page = pageOf(FIGURE_8)
   t.regex(page, /<h1 class="verdict failed">run\.ndjson:25: safety: violates CommitOwnTerm<\/h1>/)
-  t.regex(page, /<em>✗ safety: violates CommitOwnTerm<\/em>/)
+  t.regex(page, /<em class="failed">✕ safety: violates CommitOwnTerm<\/em>/)
   t.deepEqual(textsOf(page, 'false'), ['TermAt(i, N) = currentTerm[i]'])
   t.regex(
     textsOf(page, 'place').join(),
@@ -163,10 +167,23 @@ test('the sequence diagram marks delivered messages, lost messages, and downtime
     [...page.matchAll(/<path class="(message[^"]*|down)"/g)].map(([, name]) => name),
     ['down', 'message of0', 'message of0 of2', 'message of0 lost'],
   )
-  t.deepEqual(
-    [...page.matchAll(/<circle class="(\w+) /g)].map(([, name]) => name),
-    ['dot', 'restart', 'dot', 'wrong'],
-  )
+  t.deepEqual(dotsOf(page), ['dot', 'restart', 'dot', 'dot'])
+})
+
+test('the sequence diagram marks a violation and a failing deviation, but no accepted one', async (t) => {
+  const wrongLines = async (trace: string, accept: readonly string[] = []) =>
+    dotsOf(await pageOfTrace(trace, { accept })).flatMap((dot, k) => (dot === 'wrong' ? k + 2 : []))
+  const staleRead = readFileSync('traces/monitor/unsafe/stale-read-after-reelection.ndjson', 'utf8')
+  t.deepEqual(await wrongLines(staleRead), [17])
+  t.deepEqual(await wrongLines(traceOf(RUNS.unexplained)), [5])
+  t.deepEqual(await wrongLines(traceOf(RUNS.unexplained), ['Timeout.votedFor-cleared']), [])
+})
+
+test('values that the trace does not determine appear as question marks', async (t) => {
+  const trace = readFileSync('traces/monitor/inconclusive/server-field-only.ndjson', 'utf8')
+  const panel = (await pageOfTrace(trace)).split('aria-label="Line 4"')[1] ?? ''
+  t.regex(panel, />s1<\/th><td>\?<\/td><td class="number">\?</)
+  t.regex(panel, />currentTerm<\/th><td>\?</)
 })
 
 const FAILURES = [
@@ -200,7 +217,7 @@ const FAILURES = [
 for (const [name, lines, summary, sentence] of FAILURES)
   test(`the row and the panel of a failing step explain ${name}`, async (t) => {
     const page = await pageOfTrace(traceOf(lines), { strict: true })
-    t.true(page.includes(`<em>✗ ${summary}</em>`))
+    t.true(page.includes(`<em class="failed">✕ ${summary}</em>`))
     t.regex(textsOf(page, 'property')[0] ?? '', sentence)
   })
 
@@ -299,7 +316,10 @@ test('the detail panel shows the number of possible states if there are several'
 test('the page for an inconclusive run shows the limit at the line that reached it', async (t) => {
   const page = await pageOfTrace(traceOf(RUNS.conforming), { perLine: 1 })
   t.regex(page, /<h1 class="verdict inconclusive">/)
-  t.regex(page, /<em>✗ conformance: inconclusive<\/em>.*reached the limit of 1 action instance/s)
+  t.regex(
+    page,
+    /<em class="inconclusive">\? conformance: inconclusive<\/em>.*reached the limit of 1 action instance/s,
+  )
 })
 
 test('the page for a merge that stopped shows the attempt that got furthest', (t) => {
@@ -327,7 +347,7 @@ test('a violation in the header is shown above the list of steps', async (t) => 
   const page = await pageOfTrace(traceOf([{ server: 's3', action: 'Timeout' }], { initial }))
   t.regex(page, /<div class="explanation">.*<h3>safety: violates LogMatching.*<main>/s)
   t.deepEqual(textsOf(page, 'false'), ['LogMatching'])
-  t.notRegex(page, /<em>|not shown/)
+  t.notRegex(page, /<em |not shown/)
 })
 
 test('the page renders for a conforming run, even if it has no steps', (t) => {

@@ -1,13 +1,12 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { findingsOf } from '../../../docs/site/dropATrace/Findings.ts'
-import { check } from '../../../docs/site/worker/check.ts'
+import { drawnRunOf } from './checkOnSite.ts'
 
 test('a violation is shown with its witness lines, and the deviation with only its headline', async (t) => {
-  const name = 'old-term-committed.ndjson'
-  const [run] = await check([{ name, text: readFileSync(`traces/examples/${name}`, 'utf8') }])
-  const [safety, conformance] = findingsOf(run?.sections ?? [])
-  t.like(safety, { location: `${name}:25`, headline: 'safety: violates CommitOwnTerm' })
+  const run = await drawnRunOf(readFileSync('traces/examples/old-term-committed.ndjson', 'utf8'))
+  const [safety, conformance] = findingsOf(run)
+  t.like(safety, { location: 'run.ndjson:25', headline: 'safety: violates CommitOwnTerm' })
   t.deepEqual(
     safety?.paragraphs.flatMap(({ items }) => items.map((item) => item.split(':')[0])),
     ['line 13', 'line 25'],
@@ -17,9 +16,12 @@ test('a violation is shown with its witness lines, and the deviation with only i
 
 test('every section keeps its explanation if none has failed', (t) => {
   const body = ['One:', '  a', '  b', 'Two.']
-  const section = { verdict: 'passed', location: 'run.ndjson', headline: '', body } as const
-  t.deepEqual(findingsOf([section, section])[1]?.paragraphs, [
-    { text: 'One:', items: ['a', 'b'] },
-    { text: 'Two.', items: [] },
-  ])
+  const section = { severity: 'passed', location: 'run.ndjson', headline: '', body } as const
+  t.deepEqual(
+    findingsOf({ sections: [section, section], warnings: [], conditions: [] })[1]?.paragraphs,
+    [
+      { text: 'One:', items: ['a', 'b'] },
+      { text: 'Two.', items: [] },
+    ],
+  )
 })

@@ -3,15 +3,8 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { traceChart, traceFrameAt } from '../../../docs/site/dropATrace/TraceFrame.ts'
 import { explainAction } from '../../../docs/site/worker/ActionExplanation.ts'
-import { check } from '../../../docs/site/worker/check.ts'
 import type { ClusterFrame } from '../../../docs/site/playground/ClusterFrame.ts'
-import type { ExplainedHistory } from '../../../src/check/RecentHistory.ts'
-
-const checkTrace = async (name: string, text: string): Promise<ExplainedHistory> => {
-  const [run] = await check([{ name, text }])
-  if (run?.recent === undefined) throw new Error(run?.sections[0]?.body.join('\n'))
-  return run.recent
-}
+import { drawnRunOf } from './checkOnSite.ts'
 
 /** Formats each server as `s1 leader 3: 1x 2y`, with an asterisk after each committed entry. */
 const serversIn = ({ servers }: ClusterFrame<unknown>): readonly string[] =>
@@ -28,7 +21,7 @@ const messagesIn = ({ messages }: ClusterFrame<unknown>): readonly string[] =>
 
 test('the trace viewer shows servers and messages up to the divergent line', async (t) => {
   const file = 'old-term-committed.ndjson'
-  const recent = await checkTrace(file, readFileSync(`traces/examples/${file}`, 'utf8'))
+  const { recent, marks } = await drawnRunOf(readFileSync(`traces/examples/${file}`, 'utf8'))
   const last = recent.steps.length - 1
   t.deepEqual(serversIn(traceFrameAt(recent, last)), [
     's1 leader 3: 1x',
@@ -49,7 +42,7 @@ test('the trace viewer shows servers and messages up to the divergent line', asy
       ['commitIndex', '0', '0', '0'],
     ],
   )
-  t.like(traceChart(recent).stepAt(last), {
+  t.like(traceChart(recent, marks).stepAt(last), {
     number: 25,
     server: 's1',
     label: 'AdvanceCommitIndex',
@@ -69,8 +62,7 @@ const lines = (...records: readonly object[]): string =>
 test('the trace viewer marks values that the trace does not determine as unknown', async (t) => {
   const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
   const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true }
-  const recent = await checkTrace(
-    'little.ndjson',
+  const { recent } = await drawnRunOf(
     lines(
       header,
       { server: 's1', action: 'Timeout' },

@@ -1,0 +1,95 @@
+/** Tests the first screen of a suite, on the command line, in the HTML report and on the site. */
+import { readFileSync } from 'node:fs'
+import { gzipSync } from 'node:zlib'
+import test from 'ava'
+import { showVerdictLine } from '../../src/report/Summary.ts'
+import { checkFiles, RUNS, traceOf } from '../cli/check/RunCheck.ts'
+import { checkOnSite } from '../site/dropATrace/checkOnSite.ts'
+
+const TRACES = {
+  passed: traceOf(RUNS.conforming),
+  failed: traceOf(RUNS.twoLeaders),
+  inconclusive: traceOf([{ server: 's1' }, { server: 's2' }]),
+  stuck: readFileSync('traces/progress/same-batch-stuck.ndjson', 'utf8'),
+  unusable: 'not a trace\n',
+  empty: traceOf([]),
+}
+
+for (const [names, severity, counts, notices] of [
+  [
+    ['passed', 'inconclusive', 'failed'],
+    'failed',
+    '3 runs: 1 failed, 1 inconclusive, 1 passed',
+    [],
+  ],
+  [['passed', 'stuck'], 'warning', '2 runs: 2 passed', ['warning']],
+  [
+    ['unusable', 'stuck', 'failed'],
+    'failed',
+    '3 runs: 1 failed, 1 unusable, 1 passed',
+    ['unusable', 'warning'],
+  ],
+  [['inconclusive', 'unusable'], 'unusable', '2 runs: 1 unusable, 1 inconclusive', ['unusable']],
+] as const)
+  test(`all reports start alike for the runs ${names.join(', ')}`, async (t) => {
+    const files = Object.fromEntries(names.map((name) => [`${name}.ndjson`, TRACES[name]]))
+    const cli = await checkFiles(files, '--separate-runs', '--html', 'run.html')
+    const [first] = cli.stdout.split('\n')
+    t.true(cli.stdout.includes(`\n${counts}\n`))
+    const { summary } = await checkOnSite(files, [{ option: 'separateRuns' }])
+    t.like(summary, { severity, counts })
+    t.is(summary.first && showVerdictLine(summary.first), first)
+    t.deepEqual(
+      summary.notices.map((notice) => notice.severity),
+      [...notices],
+    )
+    const page = cli.files.get('run.html') ?? ''
+    t.deepEqual(
+      /<header class="(\w+)"><p class="counts">(.*?)<\/p><h1[^>]*>(.*?)</.exec(page)?.slice(1),
+      [severity, counts, first],
+    )
+    for (const notice of notices) t.true(page.includes(`<p class="verdict ${notice}">`))
+  })
+
+test('an empty run is tolerated beside another, but not if all runs are empty', async (t) => {
+  const { passed, empty } = TRACES
+  const some = await checkOnSite({ 'a/run.ndjson': passed, 'b/run.ndjson': empty })
+  t.deepEqual(some.summary, {
+    severity: 'passed',
+    counts: '2 runs: 1 passed, 1 empty',
+    notices: [],
+  })
+  t.is((await checkOnSite({ 'run.ndjson': empty })).summary.severity, 'unusable')
+})
+
+test('the summary counts the problems after the first few, and the site lists them', async (t) => {
+  const files = Object.fromEntries(['a', 'b', 'c', 'd', 'e', 'f'].map((name) => [name, 'x\n']))
+  const { summary, problems } = await checkOnSite(files)
+  t.is(summary.notices.at(-1)?.headline, 'and 2 more unusable runs')
+  t.like(problems, [{ location: 'e:1' }, { location: 'f:1' }])
+})
+
+test('the site reads a folder by the rules of the command line', async (t) => {
+  const { summary, notes } = await checkOnSite({
+    'runs/a/run.ndjson.gz': gzipSync(TRACES.failed),
+    'runs/b/run.ndjson': TRACES.passed,
+    'runs/b/run.ndjson.gz': gzipSync(TRACES.passed),
+    'runs/.old/run.ndjson': TRACES.failed,
+    'runs/notes.txt': '',
+  })
+  t.is(summary.counts, '2 runs: 1 failed, 1 passed')
+  t.deepEqual(
+    notes.map((note) => note.split(':')[0]),
+    ['runs/.old', 'runs/b/run.ndjson.gz', 'runs'],
+  )
+  const { first } = (await checkOnSite({ 'runs/notes.txt': '' })).summary
+  t.regex(first?.headline ?? '', /^the directory has no \.ndjson/)
+})
+
+test('a failed run keeps its steps on the site, however many passing runs precede it', async (t) => {
+  const passing = Array.from({ length: 11 }, (_, k) => [`${k}.ndjson`, TRACES.passed] as const)
+  const files = { ...Object.fromEntries(passing), 'failed.ndjson': TRACES.failed }
+  const { runs } = await checkOnSite(files, [{ option: 'separateRuns' }])
+  t.deepEqual([runs[0]?.file, runs[0]?.recent !== undefined], ['failed.ndjson', true])
+  t.is(runs.at(-1)?.recent, undefined)
+})

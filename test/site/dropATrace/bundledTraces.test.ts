@@ -1,0 +1,69 @@
+/** Compares the trace checker page with the command line and the HTML report, on every bundled trace. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import test, { type ExecutionContext } from 'ava'
+import { withButtons } from '../../../docs/site/dropATrace/Advice.ts'
+import { openedAction } from '../../../docs/site/dropATrace/StepCaption.ts'
+import { explainAction } from '../../../docs/site/worker/ActionExplanation.ts'
+import type { DisplayedRun } from '../../../docs/site/worker/check.ts'
+import { element } from '../../../src/report/Markup.ts'
+import { showVerdictLine } from '../../../src/report/Summary.ts'
+import { checkFiles } from '../../cli/check/RunCheck.ts'
+import { sweep } from '../../Sweep.ts'
+import { checkOnSite } from './checkOnSite.ts'
+
+const FILES = readdirSync('traces', { recursive: true, encoding: 'utf8' })
+  .filter((file) => file.endsWith('.ndjson'))
+  .map((file) => `traces/${file}`)
+  .toSorted()
+
+/** The directories below `traces/monitor/safe` and `unsafe` hold one file per server. */
+const runOf = (file: string): string => (/safe\/.*\//.test(file) ? dirname(file) : file)
+
+const assertStepsExplainVerdict = (t: ExecutionContext, run: DisplayedRun): void => {
+  const { severity, sections, marks, failing, recent, conditions } = run
+  const isRed = marks.flat().some((mark) => mark.severity === 'failed')
+  t.is(isRed, severity === 'failed')
+  if (!isRed) return
+  const [step, here = []] = [recent?.steps[failing ?? -1], marks[failing ?? -1]]
+  t.is(here[0]?.headline, sections[0]?.headline)
+  if (recent === undefined || step === undefined || failing === undefined) return
+  const named = here.find(({ action }) => action !== undefined)?.action
+  if (named !== undefined) t.is(openedAction(step, here), named)
+  // An action is shown in red only if it has the false condition that the verdict states.
+  for (const [k, { action }] of step.tried.entries())
+    if (here.some(({ blamed }) => blamed === action)) {
+      const explanation = JSON.stringify(explainAction(recent.attempt(failing, k)))
+      t.true(explanation.includes('"holds":false') && conditions.length > 0, action)
+    }
+}
+
+for (const name of sweep(new Set(FILES.map(runOf)), 6))
+  test(`the page and the HTML report start as the command line does for ${name}`, async (t) => {
+    const files = Object.fromEntries(
+      FILES.filter((file) => runOf(file) === name).map((file) => [
+        basename(file),
+        readFileSync(file, 'utf8'),
+      ]),
+    )
+    const { stdout, stderr, files: written } = await checkFiles(files, '--html', 'run.html')
+    const { summary, runs } = await checkOnSite(files)
+    const printed = (stdout || stderr).split('\n')
+    const headline = summary.first ? showVerdictLine(summary.first) : summary.counts
+    t.is(headline, printed[0])
+    t.deepEqual(
+      summary.notices.filter(({ severity }) => severity === 'warning').map(showVerdictLine),
+      printed.filter((line) => /^\S+: warning: /.test(line)),
+    )
+    if (stdout !== '')
+      t.is(
+        written.get('run.html')?.replace(/.*<h1[^>]*>(.*)<\/h1>.*/s, '<h1>$1</h1>'),
+        element('h1', {}, printed[0] ?? '').markup,
+      )
+    for (const run of runs) {
+      const lines = [...run.sections.flatMap(({ body }) => body), ...run.notes]
+      const texts = lines.flatMap(withButtons).filter((part) => typeof part === 'string')
+      t.notRegex(texts.join('\n'), /--\w/, 'the page has no command line')
+      assertStepsExplainVerdict(t, run)
+    }
+  })
