@@ -13,6 +13,7 @@ export const microRaftRecorder: RecorderSuite = {
     const program = await buildRecorded('Ending')
     const scenarios = {
       kills: { args: kills },
+      'sole-voter': { args: await buildRecorded('SoleVoter') },
       ...forgetting((what) => [...kills, what]),
       ...endings((ending) => [...program, ending]),
     }

@@ -6,12 +6,10 @@ import static rafttrace.MicroRaftEncoder.names;
 import static rafttrace.MicroRaftEncoder.with;
 import static rafttrace.Recorder.fields;
 
-import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.log.RaftLog;
 import io.microraft.impl.state.RaftState;
-import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.message.*;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,9 +35,13 @@ final class MicroRaftSteps {
     MicroRaftSteps(RaftNodeImpl node, Collection<? extends RaftEndpoint> servers, Function<Object, String> formatOperation) {
         this.state = node.state();
         this.log = state.log();
+        var initial = state.initialMembers();
+        if (!initial.getVotingMembers().containsAll(initial.getMembers()))
+            throw new IllegalArgumentException("RAFT_TRACE: cannot record a group whose initial members include a learner; "
+                    + "start with the voters, and add learners with changeMembership");
         encoder = new MicroRaftEncoder(node, formatOperation);
         trace = new Recorder(name(state.localEndpoint()), names(servers), fields(
-                "initialVoters", names(state.initialMembers().getVotingMembers()),
+                "initialVoters", names(initial.getVotingMembers()),
                 "complete", List.of("steps", "received"), "membership", "on-append", "logMayLoseTail", true,
                 "accept", HARMLESS_DEVIATIONS,
                 "implementation", fields("name", "MicroRaft", "version", "0.9")));
@@ -143,7 +145,7 @@ final class MicroRaftSteps {
     private Map<String, Object> inferAction(Map<String, Object> now, List<Map<String, Object>> sent) {
         boolean startsPreVote = sent.stream().anyMatch(message -> message.get("type").equals("PreVoteRequest"));
         if (startsPreVote || changed(now, "currentTerm")) return fields("action", "BecomePreCandidate");
-        if (changed(now, "lastLogIndex")) return actionFor(log.lastLogOrSnapshotEntry().getOperation());
+        if (changed(now, "lastLogIndex")) return appendAction(now);
         if (changed(now, "commitIndex")) return fields();
         if (changed(now, "role")) return fields("action", "QuorumContactLapsed");
         Object target = now.get("transferTarget");
@@ -153,13 +155,23 @@ final class MicroRaftSteps {
         return target == null ? fields("action", "AbortTransfer") : fields("action", "TransferLeadership", "args", fields("j", target));
     }
 
-    private Map<String, Object> actionFor(Object operation) {
-        if (!(operation instanceof UpdateRaftGroupMembersOp)) return fields("action", "ClientRequest");
-        var change = (UpdateRaftGroupMembersOp) operation;
-        RaftEndpoint member = change.getEndpoint();
-        boolean isVoter = state.isVotingMember(member) || state.committedGroupMembers().isVotingMember(member);
-        String verb = change.getMode() == MembershipChangeMode.REMOVE_MEMBER ? "Remove" : "Add";
-        return fields("action", verb + (isVoter ? "Server" : "Learner"), "args", fields("j", name(member)));
+    /**
+     * Infers the action that appended an entry from the two configurations. The entry itself may be gone, because
+     * a sole voter without a store can append it, commit it and take a snapshot in one task.
+     */
+    private Map<String, Object> appendAction(Map<String, Object> now) {
+        if (!before.containsKey("configuration") || !now.containsKey("configuration")) return fields();
+        for (String list : List.of("voters", "learners")) {
+            String kind = list.equals("voters") ? "Server" : "Learner";
+            List<?> old = members(before, list), next = members(now, list);
+            for (Object id : next) if (!old.contains(id)) return fields("action", "Add" + kind, "args", fields("j", id));
+            for (Object id : old) if (!next.contains(id)) return fields("action", "Remove" + kind, "args", fields("j", id));
+        }
+        return fields("action", "ClientRequest");
+    }
+
+    private static List<?> members(Map<String, Object> variables, String list) {
+        return (List<?>) ((Map<?, ?>) variables.get("configuration")).get(list);
     }
 
     private boolean changed(Map<String, Object> now, String variable) {
