@@ -47,7 +47,7 @@ def command_string(command):
     """Returns a string that identifies a command and is identical on every server."""
     try:
         return json.dumps(pickle.loads(command[1:]))
-    except TypeError:
+    except (TypeError, ValueError):  # JSON has no sets, bytes or circular references
         return command.hex()
 
 

@@ -34,6 +34,9 @@ def serve(number):
     # Use long timeouts, so that the first leader stays in place even on a busy machine.
     conf = SyncObjConf(dynamicMembershipChange=True, raftMinTimeout=1.0, raftMaxTimeout=2.0)
     server = Counter(ids[number], [other for other in ids[:3] if other != ids[number]], conf)
+    circular = []
+    circular.append(circular)
+    server.add(circular)  # pickle accepts this argument, but JSON does not
     changes = [(4, server.addNodeToCluster, ids[3]), (6, server.removeNodeFromCluster, ids[1])]
     while time.monotonic() < start_time + DURATION_SECS:
         time.sleep(random.random() / 10)

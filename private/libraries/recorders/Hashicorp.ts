@@ -16,8 +16,8 @@ export const hashicorpRecorder: RecorderSuite = {
     const directory = await withRecorder(module, 'hashicorp', '--recorder=hashicorp')
     const program = await compileGo(directory, 'tests', '.')
     // TestFaults depends on thread timing, so `npm run verify -- libraries hashicorp` runs it instead.
-    // TestKills and TestEnding run as the scenarios below, each with its own trace.
-    const args = (seed: number) => [program, '-test.skip=Faults|Kills|Ending', `-seed=${seed}`]
+    // TestKills, TestEnding and TestUses run as the scenarios below, each with its own trace.
+    const args = (seed: number) => [program, '-test.skip=Faults|Kills|Ending|Uses', `-seed=${seed}`]
     const goTest = {
       args: () => args(1),
       flags: ['-check', '-forgetful'],
@@ -27,6 +27,7 @@ export const hashicorpRecorder: RecorderSuite = {
     const kills = [program, '-test.run=Kills']
     const scenarios = {
       kills: { args: kills },
+      uses: { args: [program, '-test.run=Uses'] },
       ...endings((ending) => [program, '-test.run=Ending', `-ending=${ending}`]),
       ...forgetting((what) => [...kills, `-forget=${what}`]),
     }

@@ -33,6 +33,10 @@ func (c Hashicorp) NewRaft(
 	if !On() {
 		return raft.NewRaft(config, fsm, logs, stable, snapshots, network)
 	}
+	if config.ProtocolVersion < 2 {
+		// The library does not export the decoder for that version's membership changes.
+		return nil, fmt.Errorf("rafttrace: cannot record ProtocolVersion %d; use version 2 or later", config.ProtocolVersion)
+	}
 	settings := *config
 	if _, ok := network.(raft.WithPreVote); !ok {
 		settings.PreVoteDisabled = true

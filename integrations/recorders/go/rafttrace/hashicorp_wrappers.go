@@ -4,6 +4,7 @@
 package rafttrace
 
 import (
+	"errors"
 	"io"
 	"runtime"
 	"sync"
@@ -17,6 +18,7 @@ const (
 	fastPath = "github.com/hashicorp/raft.(*Raft).processHeartbeat"
 	preVote  = "github.com/hashicorp/raft.(*Raft).preElectSelf"
 	election = "github.com/hashicorp/raft.(*Raft).electSelf"
+	restore  = "github.com/hashicorp/raft.(*Raft).restoreUserSnapshot"
 )
 
 // calledFrom reports whether the named function is among the nearest callers.
@@ -249,6 +251,9 @@ type snapshotStore struct {
 }
 
 func (s snapshotStore) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, since uint64, network raft.Transport) (raft.SnapshotSink, error) {
+	if calledFrom(restore) {
+		return nil, errors.New("rafttrace: cannot record Restore, which replaces the log without consensus; unset RAFT_TRACE for this test")
+	}
 	sink, err := s.SnapshotStore.Create(version, index, term, members, since, network)
 	return snapshotSink{sink, s.w, position{index, term}}, err
 }
