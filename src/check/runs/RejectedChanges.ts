@@ -5,8 +5,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { CHANGE_ACTIONS } from '../../progress/Reconfiguration.ts'
 import type { Index } from '../../raft/Scalars.ts'
+import { ETCD_NOTE } from '../../trace/etcd/Header.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { correctEtcdLogs } from './EtcdLogs.ts'
 import type { Obstacle } from './Obstacles.ts'
 import { mapFiles, type RunFiles } from './PerServerRun.ts'
 import {
@@ -126,6 +128,8 @@ interface CorrectedRun {
 export const withRejectedChanges = async (
   run: RunFiles,
 ): Promise<E.Either<InputProblem, CorrectedRun>> => {
+  if (run.header.note === ETCD_NOTE)
+    return E.map((corrected: RunFiles) => ({ run: corrected }))(await correctEtcdLogs(run))
   const found = await findRejections(run)
   if (found.size === 0) return E.right({ run })
   const all = [...found.values()]

@@ -1,6 +1,6 @@
 /** Translates the entries that an etcd leader appends, and the membership changes that servers apply. */
 import type { EtcdEvent, NumberedEvent } from './Event.ts'
-import { abandonChanges, noteAppliedChange, rejectChanges, sameServers } from './Rejections.ts'
+import { sameServers } from './Rejections.ts'
 import { add, endStep, type EtcdCluster, type EventHandler } from './Steps.ts'
 import type { TraceLine } from '../RaftTrace.ts'
 
@@ -9,6 +9,20 @@ const changesIn = ({ prop }: EtcdEvent) => prop?.cc?.changes ?? []
 /** Returns true if an event proves that the cluster uses joint consensus. */
 export const showsJointConsensus = (event: EtcdEvent): boolean =>
   event.conf[1].length > 0 || changesIn(event).length > 1
+
+/** Handles an event that shows its server to have passed every committed change. */
+export const noteApplied = ({ applied }: EtcdCluster, { state, conf }: EtcdEvent): void => {
+  applied.push({ index: state.commit, conf })
+}
+
+/** Notes the result of a leader's own change, which the event after its ApplyConfChange shows. */
+export const noteOwnChange: EventHandler = (cluster, { previous, pendingIndex }, { event }) => {
+  const { index, proposal } = cluster.appended.at(-1) ?? {}
+  const isOwn = proposal?.state.term === previous.state.term && index === pendingIndex
+  const hasApplied = previous.name === 'ApplyConfChange' && previous.role === 'StateLeader'
+  if (isOwn && hasApplied && event.name !== 'InitState')
+    cluster.applied.push({ index, conf: event.conf })
+}
 
 /** Returns the voters after the changes that an event proposes. */
 const proposedVoters = (event: EtcdEvent): readonly string[] =>
@@ -63,33 +77,23 @@ export const appendProposals: EventHandler = (cluster, server, now) => {
   if (!['Replicate', 'ChangeConf'].includes(previous.name)) {
     // etcd logs no event for a configuration entry that adds and removes no server.
     const isJoint = now.event.conf[1].length > 0
+    if (isJoint) noteApplied(cluster, now.event)
     add(cluster, server, now.number, {
       actions: [isJoint ? 'AppendNewConfiguration' : 'ClientRequest'],
     })
     return
   }
-  const isKindUnknown = cluster.isPartial && !cluster.isJoint && !cluster.hasAppliedChange
   for (const { event, number } of withoutDropped(proposals, now.event.log)) {
     const voters = proposedVoters(event)
     const changesVoters = !sameServers(voters, event.conf[0])
     // A leader appends a change only after it has applied the previous one.
-    if (event.name === 'ChangeConf') rejectChanges(cluster, event)
-    const action = actionOf(cluster, event)
-    // ChangeConf does not show whether one change goes through a joint configuration. If only another
-    // server's file may show that, the line leaves the action open.
-    const isOpen = isKindUnknown && changesVoters
-    const logTail = {
-      from: event.log + 1,
-      entries: [{ term: event.state.term, configuration: {} }],
-    }
-    const draft = add(cluster, server, number, isOpen ? { state: { logTail } } : action)
-    if (isOpen) cluster.openChanges.push({ draft, action })
-    // A change that comes too early must stay a change, even if it is overwritten and so has no effect.
-    const isEarly = cluster.unapplied.some(
-      ({ proposal }) => proposal.state.term === event.state.term,
-    )
-    const change = { draft, proposal: event, index: event.log + 1, voters }
-    if (changesVoters && !isEarly) cluster.unapplied = [...cluster.unapplied, change]
+    if (event.name === 'ChangeConf') noteApplied(cluster, event)
+    const draft = add(cluster, server, number, actionOf(cluster, event))
+    const index = event.log + 1
+    const { pendingIndex } = server
+    if (changesVoters)
+      cluster.appended.push({ draft, index, proposal: event, voters, pendingIndex })
+    if (event.name === 'ChangeConf') server.pendingIndex = index
   }
 }
 
@@ -97,19 +101,14 @@ export const appendProposals: EventHandler = (cluster, server, now) => {
 export const applyConfiguration: EventHandler = (cluster, server, now) => {
   const { event, number } = now
   const [before, outgoing] = event.conf
+  const voters = event.prop?.cc?.newconf ?? []
   // restore() clears the configuration and logs this event before it responds to the snapshot.
   if (server.request?.message.type === 'MsgSnap' && before.length === 0) {
     server.isCatchingUp = false
-    // The snapshot may cover a change, and a later one that undoes it.
-    abandonChanges(cluster, event)
+    noteApplied(cluster, { ...event, conf: [voters, []] })
     return
   }
   endStep(cluster, server, now)
-  const voters = event.prop?.cc?.newconf ?? []
-  noteAppliedChange(cluster, event, voters, server.isCatchingUp)
   if (server.isCatchingUp || (outgoing.length === 0 && sameServers(before, voters))) return
   add(cluster, server, number, { actions: ['ApplyEntry'] })
-  cluster.hasAppliedChange = true
-  for (const { draft, action } of cluster.openChanges.splice(0))
-    draft.line = { ...draft.line, ...action }
 }

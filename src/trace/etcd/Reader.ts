@@ -91,10 +91,11 @@ export const openEtcd = async (
     })
   return pipe(
     traceOfEtcd(events),
-    E.map(({ header, lines }) => ({
+    E.map(({ header, lines, changes }) => ({
       header: unknown === undefined ? header : { ...header, mayLoseLines: true },
       batches: [E.right({ lines, ...end })],
       skipped,
+      changes,
     })),
   )
 }

@@ -1,5 +1,6 @@
 /** The state of the translation of an etcd trace log, and the functions that start and end a step. */
 import type { EtcdEvent, EtcdMessage, NumberedEvent } from './Event.ts'
+import type { AppendedChange, AppliedConfiguration } from './Rejections.ts'
 import type { ObservedMessage, ObservedState } from '../Observed.ts'
 import type { TraceLine } from '../RaftTrace.ts'
 
@@ -8,17 +9,6 @@ interface Draft {
   readonly number: number
   line: TraceLine
   state?: ObservedState
-}
-
-/** A membership change that a leader has appended, and that affects the voters. */
-export interface AppendedChange {
-  readonly draft: Draft
-  readonly proposal: EtcdEvent
-  readonly index: number
-  /** The voters that it results in. */
-  readonly voters: readonly string[]
-  /** True if its leader has passed it without effect, unless that leader was replaying earlier changes. */
-  seemsRejected?: boolean
 }
 
 export interface EtcdServer {
@@ -45,6 +35,8 @@ export interface EtcdServer {
   hasSkipped?: boolean
   /** The events of the entries that the leader is about to append. */
   proposals: NumberedEvent[]
+  /** The last index at which a leader's log may have a membership change, like etcd's pendingConfIndex. */
+  pendingIndex: number
 }
 
 /** The state of the translation for all servers in one file. */
@@ -56,14 +48,9 @@ export interface EtcdCluster {
   readonly unmatched: Set<string>
   /** True if some event shows joint consensus. */
   readonly isJoint: boolean
-  /** True if the events mention a server that logs nothing in this file. */
-  readonly isPartial: boolean
-  /** True once a server has applied a membership change, which shows whether changes are joint. */
-  hasAppliedChange: boolean
-  /** Membership changes whose lines get their action once `hasAppliedChange` is true. */
-  openChanges: { readonly draft: Draft; readonly action: Partial<TraceLine> }[]
-  /** The changes that no event has shown to be applied or rejected. */
-  unapplied: readonly AppendedChange[]
+  /** The changes that affect the voters. */
+  readonly appended: AppendedChange[]
+  readonly applied: AppliedConfiguration[]
 }
 
 const ROLES = new Map([
