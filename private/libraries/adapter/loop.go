@@ -29,6 +29,8 @@ type Library struct {
 	Name, Version string
 	// The options that the library always uses, and those that a run can enable.
 	FixedOptions, SupportedOptions []string
+	// HasWholeSteps is true if the servers support neither "crash" nor "meanwhile".
+	HasWholeSteps bool
 	// Start creates the servers, in the order of their IDs. It also returns the library's further
 	// automatic actions, and the actions that it may refuse or postpone.
 	Start func(Cluster) (servers []Server, does, mayDecline []string)
@@ -88,10 +90,14 @@ func (l Library) start(c Cluster) ([]Server, Object) {
 		c.InitialVoters = c.Servers
 	}
 	servers, does, mayDecline := l.Start(c)
+	can := []string{"crash", "meanwhile", "shorten"}
+	if l.HasWholeSteps {
+		can = []string{"shorten"}
+	}
 	return servers, Object{
 		"ready": true, "implementation": Object{"name": l.Name, "version": l.Version}, "options": options,
 		"does": slices.Concat(automaticActions, does), "mayDecline": append([]string{}, mayDecline...),
-		"can": []string{"crash", "meanwhile", "shorten"},
+		"can": can,
 	}
 }
 
@@ -136,6 +142,14 @@ func Name(id uint64) string { return fmt.Sprint("s", id) }
 func ID(name string) (id uint64) {
 	Must(fmt.Sscanf(name, "s%d", &id))
 	return id
+}
+
+// IDs returns the ID of each name.
+func IDs(names []string) (ids []uint64) {
+	for _, name := range names {
+		ids = append(ids, ID(name))
+	}
+	return ids
 }
 
 // Configuration returns a configuration in the trace format.

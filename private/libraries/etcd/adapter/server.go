@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -26,13 +25,7 @@ type server struct {
 	forwardsReads bool
 	// True from LeaderContactLapsed until the next request from a leader.
 	hasLostContact bool
-	// The votes and pre-votes that were denied since the server's last election timeout.
-	denials []denial
-}
-
-type denial struct {
-	kind       pb.MessageType
-	from, term uint64
+	denials        node.Denials
 }
 
 func encode(m *pb.Message) []byte { return adapter.Must(proto.Marshal(m)) }
@@ -52,7 +45,7 @@ func (s *server) Forward(command string, leader uint64) []byte {
 }
 
 func (s *server) Handle(e *adapter.Event) object {
-	if e.Message != nil && s.reversesDenial(decode(e.Message.Note.Message)) {
+	if e.Message != nil && s.denials.Reverses(decode(e.Message.Note.Message), s.BasicStatus().GetTerm()) {
 		return object{"lost": "the library counts only the first response of each voter"}
 	}
 	if err := s.perform(e); err != nil {
@@ -81,18 +74,6 @@ func (s *server) Handle(e *adapter.Event) object {
 		sent[k]["note"] = s.reads.Note(m.GetTo(), encode(m))
 	}
 	return adapter.Response(s.state(), sent, s.Disk.Machine, marks)
-}
-
-// reversesDenial reports whether m grants a vote that its sender has denied in the same campaign.
-func (s *server) reversesDenial(m *pb.Message) bool {
-	if m.GetType() != pb.MsgVoteResp && m.GetType() != pb.MsgPreVoteResp {
-		return false
-	}
-	d := denial{m.GetType(), m.GetFrom(), s.BasicStatus().GetTerm()}
-	if m.GetReject() {
-		s.denials = append(s.denials, d)
-	}
-	return !m.GetReject() && slices.Contains(s.denials, d)
 }
 
 func (s *server) restart() {
@@ -201,7 +182,7 @@ func (s *server) perform(e *adapter.Event) (err error) {
 	case "RemoveServer", "RemoveLearner":
 		return s.ProposeChange(node.Change{Remove: []uint64{adapter.ID(e.Args.J)}})
 	case "ChangeConfiguration":
-		voters, newVoters := s.Disk.Configuration.GetVoters(), idsOf(e.Args.NewVoters)
+		voters, newVoters := s.Disk.Configuration.GetVoters(), adapter.IDs(e.Args.NewVoters)
 		return s.ProposeChange(node.Change{Joint: true, Add: without(newVoters, voters), Remove: without(voters, newVoters)})
 	default:
 		return errors.New("the adapter does not support " + e.Action)
