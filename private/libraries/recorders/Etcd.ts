@@ -46,6 +46,10 @@ export const etcdRecorder: RecorderSuite = {
           'retried-change': {
             args: scenario('retried-change', 'Bootstrap,SingleServerChanges,Rejects'),
           },
+          'partial-rejection': {
+            args: scenario('replacement', 'Bootstrap,JointConsensus,RejectsPartly'),
+            inconclusive: /rejects in part/,
+          },
           ...endings((ending) => [program, `-scenario=${ending}`]),
           ...forgetting((what) => scenario(`forgotten-${what}`)),
         },

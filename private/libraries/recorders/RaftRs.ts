@@ -22,6 +22,10 @@ export const raftRsRecorder: RecorderSuite = {
     const scenarios = {
       ...Object.fromEntries(SEEDS.map((seed) => [`kills-${seed}`, { args: args(seed) }])),
       rejection: { args: ['USES=rejection', ...args(REJECTING_SEED)] },
+      'partial-rejection': {
+        args: [program, 'partial-rejection'],
+        inconclusive: /rejects in part/,
+      },
       batching: { args: ['USES=batch_append', ...args(2)] },
       // `try_batching` adds entries to an empty request whose prevLogIndex does not precede them.
       'misplaced-batch': { args: ['USES=batch_append', ...args(4)], violates: 'LogMatching' },

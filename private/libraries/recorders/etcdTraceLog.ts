@@ -29,6 +29,15 @@ const APPLICATIONS = {
   'joint-rejections': 'Rejects,Drops,Bootstrap,JointConsensus',
 }
 
+/** The driver's scenario and options for runs in which only another server's log shows the fate of a change. */
+const RETRIES = [
+  ['retried-by-others', 'Bootstrap,JointConsensus'],
+  ['retried-without-proposer', 'Bootstrap,JointConsensus'],
+  ['retried-without-proposer', 'Bootstrap,SingleServerChanges'],
+  // From this snapshot, the first attempt is at an index at which the servers accept it.
+  ['retried-without-proposer', 'StartFromSnapshot,SingleServerChanges'],
+] as const
+
 const injected = (fault: string): RegExp => new RegExp(`"fault":"${fault}"`)
 
 const FEATURES = {
@@ -76,6 +85,30 @@ export const etcdTraceLog: RecorderSuite = {
             '-options=FilePerServer,Bootstrap',
             `-scenario=${ending}`,
           ]),
+          'partial-rejection': {
+            args: [
+              program,
+              '-trace-log',
+              '-servers=5',
+              '-scenario=replacement',
+              '-options=RejectsPartly,FilePerServer,Bootstrap,JointConsensus',
+            ],
+            inconclusive: /rejects in part/,
+          },
+          ...Object.fromEntries(
+            RETRIES.map(([name, options], k) => [
+              `retry-${k + 1}`,
+              {
+                args: [
+                  program,
+                  '-trace-log',
+                  '-servers=5',
+                  `-scenario=${name}`,
+                  `-options=Rejects,FilePerServer,${options}`,
+                ],
+              },
+            ]),
+          ),
           ...Object.fromEntries(
             Object.entries(APPLICATIONS).map(([name, options]) => [
               name,

@@ -41,6 +41,8 @@ type Settings struct {
 	// Rejects makes a server reject the membership changes at indexes that are not multiples of 3, in
 	// both documented ways. It does not reject Bootstrap's entries or the end of a joint configuration.
 	Rejects bool
+	// RejectsPartly makes a server reject the second part of each change that has several.
+	RejectsPartly bool
 	// MaxUncommittedSize makes a leader drop proposals, unless it is 0.
 	MaxUncommittedSize uint64
 }
@@ -294,6 +296,9 @@ func (n *Node) applyChange(entry *pb.Entry) {
 			return
 		}
 		change.Changes[0].NodeId = new(uint64(0))
+	}
+	if n.settings.RejectsPartly && len(change.Changes) > 1 {
+		change.Changes[1].NodeId = new(uint64(0))
 	}
 	n.Trace.Act(func() { n.Disk.Configuration = n.ApplyConfChange(change) })
 }

@@ -18,7 +18,7 @@ func main() {
 	size := flag.Uint64("servers", 3, "number of servers")
 	steps := flag.Int("steps", 2000, "number of steps")
 	seed := flag.Uint64("seed", 1, "random seed, which determines the entire run")
-	options := flag.String("options", "", "comma-separated Raft options, Bootstrap, StartFromSnapshot, Reapply, Learners, Kills, Rejects, RejectsAlone, Drops or FilePerServer")
+	options := flag.String("options", "", "comma-separated Raft options, Bootstrap, StartFromSnapshot, Reapply, Learners, Kills, Rejects, RejectsAlone, RejectsPartly, Drops or FilePerServer")
 	scenario := flag.String("scenario", "", "name of a fixed scenario to run instead of a random schedule")
 	heartbeats := flag.Int("heartbeats", 0, "number of heartbeats in a run without faults, instead of a random schedule")
 	writes := flag.Int("writes", 0, "with -heartbeats, the number of writes, one before every second heartbeat")
@@ -33,6 +33,7 @@ func main() {
 	settings := node.Settings{
 		PreVote: c.has("PreVote"), CheckQuorum: c.has("CheckQuorum"), ElectionTicks: 10,
 		Bootstrap: c.has("Bootstrap"), StartFromSnapshot: c.has("StartFromSnapshot"), Reapply: c.has("Reapply"),
+		RejectsPartly: c.has("RejectsPartly"),
 	}
 	if c.has("Drops") {
 		settings.MaxUncommittedSize = 8

@@ -45,6 +45,19 @@ var scenarios = map[string]func(*cluster){
 		s1.Trace.Act(s1.Tick)
 		c.settle(s1, toAll)
 	},
+	// Like retried-change, but each attempt to add a voter has its own leader. This needs Rejects.
+	"retried-by-others": func(c *cluster) { c.retryWithOtherLeaders(toAll) },
+	// The same, but s1 crashes before it learns that its attempt is committed.
+	"retried-without-proposer": func(c *cluster) {
+		c.retryWithOtherLeaders(func(m *pb.Message) bool { return m.GetTo() != 1 })
+	},
+	// A joint change replaces s3 with s4. This needs five servers and JointConsensus.
+	"replacement": func(c *cluster) {
+		s1 := c.servers[0]
+		c.campaign(s1, toAll)
+		adapter.Check(s1.ProposeChange(node.Change{Joint: true, Add: []uint64{4}, Remove: []uint64{3}}))
+		c.settle(s1, toAll)
+	},
 	"forgotten-vote": func(c *cluster) {
 		s2 := c.replicateOnlyToS2()
 		state := s2.BasicStatus()
@@ -78,6 +91,23 @@ func (c *cluster) settle(s *node.Node, allows func(*pb.Message) bool) {
 func (c *cluster) campaign(s *node.Node, allows func(*pb.Message) bool) {
 	s.Trace.Act(func() { adapter.Check(s.Campaign()) })
 	c.settle(s, allows)
+}
+
+// retryWithOtherLeaders has s1 propose to add s4. Then s2 and s3 take turns as the leader, and repeat
+// the proposal until it takes effect. After the first election, only the allowed messages arrive.
+func (c *cluster) retryWithOtherLeaders(allows func(*pb.Message) bool) {
+	s := c.servers[0]
+	c.campaign(s, toAll)
+	for attempt := 0; !slices.Contains(s.Disk.Configuration.GetVoters(), 4); attempt++ {
+		adapter.Check(s.ProposeChange(node.Change{Add: []uint64{4}, Joint: c.has("JointConsensus")}))
+		c.settle(s, allows)
+		s = c.servers[1+attempt%2]
+		c.campaign(s, allows)
+		// These commands move the attempts to indexes with different remainders.
+		s.Trace.Act(func() { adapter.Check(s.Propose([]byte("x"))) })
+		s.Trace.Act(func() { adapter.Check(s.Propose([]byte("y"))) })
+		c.settle(s, allows)
+	}
 }
 
 // replicateOnlyToS2 elects s1 and makes it append an entry that only s2 receives. It returns s2.

@@ -28,6 +28,8 @@ export interface CheckOutput {
     readonly accepted: boolean
     readonly first: Location
   }[]
+  /** Set if the search ended without a verdict. */
+  readonly stop?: { readonly reason: string }
   readonly rules: SafetyResult['rules']
   readonly coverage: { readonly actions: Readonly<Record<string, number>> }
 }

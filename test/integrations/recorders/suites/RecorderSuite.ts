@@ -25,8 +25,10 @@ export interface GoTest {
 export interface Scenario {
   /** The `env` arguments that run the program. */
   readonly args: readonly string[]
-  /** The safety rule that the run must violate. Without one, the run must pass. */
+  /** The safety rule that the run must violate. Without this or `inconclusive`, the run must pass. */
   readonly violates?: string
+  /** Matches the reason for which the run must be inconclusive. */
+  readonly inconclusive?: RegExp
   /** Whether the run must pass `progress` or must not. By default, `progress` does not run. */
   readonly passesProgress?: boolean
 }

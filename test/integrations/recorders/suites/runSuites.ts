@@ -20,30 +20,40 @@ import {
   type RecordedCluster,
   type RecorderSuite,
   runRecorded,
+  type Scenario,
 } from './RecorderSuite.ts'
 import { BUILD_ROOT, emptyDirectory, PROGRAM } from './Tools.ts'
 
 const directoryOf = ({ name }: RecordedCluster, run: number | string): string =>
   join(BUILD_ROOT, 'traces', name, String(run))
 
+/** Returns the end of a message if a scenario that must not pass lacks its expected result. */
+const missingResult = ({ violates = '', inconclusive }: Scenario, output?: CheckOutput) => {
+  if (inconclusive === undefined)
+    return output?.violations.some(({ rule }) => rule === violates)
+      ? undefined
+      : `does not violate ${violates}`
+  const isExpected =
+    output?.verdict === 'inconclusive' && inconclusive.test(output.stop?.reason ?? '')
+  return isExpected ? undefined : `is not inconclusive for a reason like ${String(inconclusive)}`
+}
+
 /** Returns a message for each unexpected failure, and for each expected one that is missing. */
 const findProblems = (cluster: RecordedCluster, outputs: readonly CheckOutput[]): string[] => {
   const { bug, scenarios = {} } = cluster
   const isIn = (run: number | string) => (output: CheckOutput) =>
     (output.file + sep).includes(directoryOf(cluster, run) + sep)
-  const violating = Object.entries(scenarios).filter(([, { violates }]) => violates !== undefined)
-  const missed = violating
-    .filter(
-      ([name, { violates }]) =>
-        !outputs.find(isIn(name))?.violations.some(({ rule }) => rule === violates),
-    )
-    .map(
-      ([name, { violates = '' }]) => `${directoryOf(cluster, name)} does not violate ${violates}`,
-    )
+  const failing = Object.entries(scenarios).filter(
+    ([, { violates, inconclusive }]) => (violates ?? inconclusive) !== undefined,
+  )
+  const missed = failing.flatMap(([name, scenario]) => {
+    const expected = missingResult(scenario, outputs.find(isIn(name)))
+    return expected === undefined ? [] : `${directoryOf(cluster, name)} ${expected}`
+  })
   const showsBug = (output: CheckOutput) => bug?.pattern.test(failuresOf(output)[0] ?? '') === true
   const problems = outputs
     .filter((output) => output.verdict !== 'passed' && !showsBug(output))
-    .filter((output) => !violating.some(([name]) => isIn(name)(output)))
+    .filter((output) => !failing.some(([name]) => isIn(name)(output)))
     .map((output) => `${output.file}: ${output.verdict} ${failuresOf(output).join()}`)
     .concat(missed)
   if (bug === undefined) return problems

@@ -4,6 +4,7 @@
 //! which a follower forgets its vote or an acknowledged entry. The variable `USES` can name `batch_append`,
 //! and `rejection` of membership changes.
 //! `kills idle` and `kills dead-majority` instead record a fixed run for `progress`.
+//! `kills partial-rejection` records a joint change of which the servers apply only a part.
 //! `kills steady HEARTBEATS WRITES` records a run without faults for a benchmark.
 
 #![allow(dead_code)] // The adapter uses the rest of the shared modules.
@@ -21,7 +22,9 @@ mod raft_trace;
 
 use disk::Disk;
 use protobuf::Message as _;
-use raft::eraftpb::{ConfChange, ConfChangeType, Entry, EntryType, Message};
+use raft::eraftpb::{
+    ConfChange, ConfChangeSingle, ConfChangeType, ConfChangeV2, Entry, EntryType, Message,
+};
 use raft::{Config, GetEntriesContext, RawNode, Ready, StateRole, Storage};
 use raft_rs_trace::Recorder;
 
@@ -113,6 +116,16 @@ impl Server {
             let is_rejected = uses("rejection") && entry.index % 3 != 0;
             if entry.get_entry_type() == EntryType::EntryConfChange && !is_rejected {
                 let change = ConfChange::parse_from_bytes(&entry.data).unwrap();
+                self.act(|node| {
+                    node.mut_store().conf_state = node.apply_conf_change(&change).unwrap()
+                });
+            }
+            if entry.get_entry_type() == EntryType::EntryConfChangeV2 {
+                // Only `partial-rejection` proposes such a change. A node ID of 0 rejects a part.
+                let mut change = ConfChangeV2::parse_from_bytes(&entry.data).unwrap();
+                if let Some(part) = change.changes.get_mut(1) {
+                    part.node_id = 0;
+                }
                 self.act(|node| {
                     node.mut_store().conf_state = node.apply_conf_change(&change).unwrap()
                 });
@@ -211,10 +224,31 @@ fn run_steady() {
     }
 }
 
+/// Proposes to replace server 3 with the joining server.
+fn run_partial_rejection() {
+    let start = |id| Server::start(id, Disk::new(&VOTERS));
+    let mut servers: Vec<Server> = (1..=JOINING).map(start).collect();
+    let part = |change_type, node_id| ConfChangeSingle {
+        change_type,
+        node_id,
+        ..Default::default()
+    };
+    let mut change = ConfChangeV2::default();
+    change.changes.push(part(ConfChangeType::AddNode, JOINING));
+    change.changes.push(part(ConfChangeType::RemoveNode, 3));
+    servers[0].act(RawNode::campaign);
+    settle(&mut servers);
+    servers[0].act(|node| node.propose_conf_change(vec![], change).unwrap());
+    settle(&mut servers);
+    servers[0].act(|node| node.propose(vec![], "x".into()).unwrap());
+    settle(&mut servers);
+}
+
 fn main() {
     match std::env::args().nth(1).as_deref() {
         Some("idle") => run_ending(VOTERS.len(), 0),
         Some("dead-majority") => run_ending(1, 12),
+        Some("partial-rejection") => run_partial_rejection(),
         Some("steady") => run_steady(),
         _ => run_random(),
     }
