@@ -331,12 +331,17 @@ export const storageBugs: readonly GalleryBug[] = [
     optionSets: [['AsynchronousStorage']],
     run: async (c) => {
       const { index, term, position } = await changeTermDuringWrites(c)
+      const isWritten = (s: ServerId): boolean => stateField(c, s, 'durableIndex') >= index
+      // s2 has lost its write if only a restart could make it forget its leader.
       for (const server of ['s2', 's3'])
-        while (stateField(c, server, 'durableIndex') < index)
+        for (let k = 0; k < index && !isWritten(server); k++)
           await perform(c, server, 'CompleteWrite')
-      return acknowledgmentsSince(c, position, index).some(
-        (envelope) => messageField(envelope, 'term') > term,
+      const terms = acknowledgmentsSince(c, position, index).map((it) => messageField(it, 'term'))
+      assume(
+        terms.length > 0 || isWritten('s2'),
+        'the test needs s2 to complete its write, but it did not',
       )
+      return terms.some((each) => each > term)
     },
   },
   {
