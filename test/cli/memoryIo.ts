@@ -102,7 +102,8 @@ export const memoryIo = (
     program: 'npx raft-conformance',
     cores: 2,
     peakMemory: () => 0,
-    heap: () => ({ used: 0, limit: Infinity }),
+    heap: () => ({ used: 0, young: 0, limit: Infinity }),
+    collectGarbage: () => undefined,
     ...overrides,
   }
   return { io, stdout: () => out.join(''), stderr: () => err.join(''), files }

@@ -13,7 +13,7 @@ import { leadingField } from './SharedFile.ts'
 import { filterLines, type InputProblem, type TraceSource } from './TraceSources.ts'
 
 /** The number of Raft groups is limited because the result of every run stays in memory. */
-const MAX_GROUPS = 1_000
+export const MAX_GROUPS = 1_000
 const TOO_MANY_GROUPS = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
 
 const leadingGroup = leadingField('group')

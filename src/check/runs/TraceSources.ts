@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { type Lines, linesOf, type NumberedText, type TraceProblem } from '../../trace/Lines.ts'
+import type { LogAccess } from '../../trace/etcd/Reader.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { MAX_LINE_LENGTH, openLines, openTrace } from '../../trace/Read.ts'
@@ -34,6 +35,7 @@ export interface TraceSource {
   readonly skips?: (text: string) => boolean
   /** Is applied to each line after it has been decoded. */
   readonly correct?: (line: TraceLine) => TraceLine
+  readonly reserveMemory?: LogAccess['reserveMemory']
   /** The whole trace, if it is kept in memory. Its batches can be iterated more than once. */
   readonly decoded?: OpenTrace | undefined
 }
@@ -100,10 +102,15 @@ export const filterLines = <Line>(
 ): AsyncGenerator<Lines<Line>, void> => mapBatches(batches, (lines) => lines.filter(keeps))
 
 const openFile = async (source: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
-  const { file, open, readLines, skips } = source
+  const { file, open, peek, readLines, skips, reserveMemory } = source
+  async function* reread(): AsyncIterable<Lines<NumberedText>> {
+    const bytes = await open()
+    if (E.isRight(bytes)) yield* linesOf(bytes.right, MAX_LINE_LENGTH)
+  }
+  const access = { reserveMemory, ...(peek === undefined && { reread }) }
   const openTexts = async (texts: AsyncGenerator<Lines<NumberedText>, void>) =>
     pipe(
-      await openLines(skips ? filterLines(texts, ({ text }) => !skips(text)) : texts),
+      await openLines(skips ? filterLines(texts, ({ text }) => !skips(text)) : texts, access),
       E.mapLeft((problem: TraceProblem): InputProblem => ({ file, ...problem })),
     )
   if (readLines !== undefined) return openTexts(readLines())
@@ -178,6 +185,7 @@ async function* inSmallChunks(chunks: AsyncIterable<Uint8Array>): AsyncIterable<
 /** Like `forScanning`, for a caller that may need only a few lines. A chunk is decoded as a whole. */
 export const forPreview = (source: TraceSource): TraceSource => ({
   file: source.file,
+  reserveMemory: source.reserveMemory,
   open: async () => E.map(inSmallChunks)(await forScanning(source).open()),
 })
 

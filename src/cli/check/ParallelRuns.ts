@@ -15,6 +15,7 @@ import { severityOf } from '../../report/Summary.ts'
 import type { Io, WorkerThread } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { fileSource } from '../TraceFiles.ts'
+import { createHeapGuard, outOfMemory } from './HeapGuard.ts'
 
 /** The time between decisions to start workers, and before the first one. */
 const GROW_INTERVAL_MS = 500
@@ -68,6 +69,9 @@ const timed = async (io: Io, check: PendingRun['check']): Promise<Checked> => {
   )
 }
 
+const checkOnMainThread = (io: Io, { name, check }: PendingRun): Promise<Checked> =>
+  timed(io, check).catch(outOfMemory(name))
+
 /** Checks unclaimed runs until none is left, and posts each result. */
 export const checkInWorker = async (
   io: Io,
@@ -78,11 +82,13 @@ export const checkInWorker = async (
     post({ violation })
   }
   const selectGroup = createGroupSelector()
+  // Its error ends the worker. The main thread, whose heap is larger, then checks the run.
+  const guard = createHeapGuard(io)
   for (const [index, posted] of runs.entries()) {
     if (posted === undefined || !claim(owners, index, id)) continue
-    const whole = mapFiles(posted, (file) => fileSource(io, file))
+    const whole = mapFiles(posted, (file) => guard.source(fileSource(io, file)))
     const run = posted.group === undefined ? whole : selectGroup(whole, posted.group)
-    const checked = await timed(io, () => checkRun(run, { ...options, onViolation }))
+    const checked = await timed(io, () => checkRun(run, guard.options({ ...options, onViolation })))
     post({
       index,
       checked: pipe(
@@ -128,7 +134,7 @@ const withRecentSteps = (
     const checked = await resultOf(index)
     if (E.isLeft(checked) || seen.has(severityOf(checked.right))) return checked
     seen.add(severityOf(checked.right))
-    return checked.right.recent ? checked : timed(io, (pending[index] as PendingRun).check)
+    return checked.right.recent ? checked : checkOnMainThread(io, pending[index] as PendingRun)
   }
 }
 
@@ -202,7 +208,7 @@ export const createRunPool = async (
     }
   }
   const checkHere = async (index: number): Promise<void> => {
-    const result = timed(io, (pending[index] as PendingRun).check).then(dropUnusedSteps)
+    const result = checkOnMainThread(io, pending[index] as PendingRun).then(dropUnusedSteps)
     results.set(index, result)
     // Do not throw yet, because the results of earlier runs must be reported first.
     const [settled] = await Promise.allSettled([result])

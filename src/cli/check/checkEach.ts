@@ -21,6 +21,7 @@ import { type CommonOptions, printJson, reportProblem } from '../Subcommand.ts'
 import { expandDirectories, sourceOf } from '../TraceFiles.ts'
 import { validateCauseRuns, writeCauseFile } from './CauseFile.ts'
 import { follow } from './follow.ts'
+import { createHeapGuard, outOfMemory } from './HeapGuard.ts'
 import { createRunPool, type RunListener, type RunPool } from './ParallelRuns.ts'
 
 export type CheckFilesOptions = CheckRunsOptions &
@@ -79,15 +80,16 @@ const finishRun = async (
 /** Groups complete files into runs. */
 const runsIn = (io: Io, paths: readonly string[], options: CheckFilesOptions) => {
   // Small files are read synchronously, so grouping a large suite would otherwise delay a signal.
+  const guard = createHeapGuard(io)
   const pausing = (source: TraceSource): TraceSource => ({
-    ...source,
+    ...guard.source(source),
     open: () => options.pause?.()?.then(source.open) ?? source.open(),
   })
   return pipe(
     () => expandDirectories(io, paths),
     TE.flatMapTask((files) => () => Promise.all(files.map((file) => sourceOf(io, file)))),
-    TE.flatMap((sources) => () => checkRuns(sources.map(pausing), options)),
-  )()
+    TE.flatMap((sources) => () => checkRuns(sources.map(pausing), guard.options(options))),
+  )().catch(outOfMemory())
 }
 
 const documentOf = ({ toJson }: Presenter, { file, outcome }: RunOutcome) => {

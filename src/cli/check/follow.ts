@@ -12,6 +12,7 @@ import { isGzipName } from '../Gzip.ts'
 import type { Io, Watch } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { expandDirectories } from '../TraceFiles.ts'
+import { createHeapGuard } from './HeapGuard.ts'
 
 const PROGRESS_INTERVAL_MS = 1000
 
@@ -123,7 +124,10 @@ export const follow = async (
     peek: () => io.openFile(file),
   }))
   const { problem: watchProblem, ...waiting } = waitingWith(io, watch)
-  const runs = await checkRuns(sources, { ...options, ...waiting, oneRun: sources.length > 1 })
+  const runs = await checkRuns(
+    sources,
+    createHeapGuard(io).options({ ...options, ...waiting, oneRun: sources.length > 1 }),
+  )
   const checkOrStartOver = async ({ check }: PendingRun): ReturnType<PendingRun['check']> => {
     const checked = await check()
     // The result is void if a file was replaced, because the check did not see that file's later sends.

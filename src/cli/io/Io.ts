@@ -92,8 +92,10 @@ export type Io = {
   readonly cores: number
   /** Returns the peak memory use of this process, in bytes. */
   readonly peakMemory: () => number
-  /** Returns the used size of the JavaScript heap and the size at which Node aborts, in bytes. */
-  readonly heap: () => { readonly used: number; readonly limit: number }
+  /** Returns the used size of the JavaScript heap, its young part, and the size at which Node aborts, in bytes. */
+  readonly heap: () => { readonly used: number; readonly young: number; readonly limit: number }
+  /** Runs a full collection, after which `heap` counts only live objects. */
+  readonly collectGarbage: () => void
 }
 
 export type WorkerThread = {

@@ -11,6 +11,8 @@ const messages: Readonly<Record<string, string>> = {
   EROFS: 'read-only file system; write to another location',
   ELOOP: 'too many symbolic links; check the path',
   ENAMETOOLONG: 'file name too long',
+  ENOMEM:
+    'out of memory; raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES, or check a shorter run',
   EMFILE: 'too many open files; pass fewer files at a time',
 }
 

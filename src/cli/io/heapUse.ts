@@ -1,4 +1,5 @@
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import type { Io } from './Io.ts'
 
 /** The limit that V8 reports, which is the same for the lifetime of a thread. */
@@ -11,12 +12,22 @@ const reportedLimit = getHeapStatistics().heap_size_limit
  */
 export const heapUse: Io['heap'] = () => {
   let used = 0
+  let young = 0
   let limit = reportedLimit
   for (const space of getHeapSpaceStatistics()) {
     const isYoung = space.space_name === 'new_space'
     used += isYoung ? space.space_used_size : space.space_size
+    if (isYoung) young = space.space_used_size
     // The reported limit includes the young generation, which is 1.5 times the new space.
     if (isYoung) limit -= 1.5 * space.space_size
   }
-  return { used, limit }
+  return { used, young, limit }
+}
+
+let gc: (() => void) | undefined
+
+export const collectGarbage: Io['collectGarbage'] = () => {
+  if (gc === undefined) setFlagsFromString('--expose-gc')
+  gc ??= runInNewContext('gc') as () => void
+  gc()
 }

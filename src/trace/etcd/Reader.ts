@@ -4,7 +4,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { NumberedEvent, UnknownEvent } from './Event.ts'
-import { eventOf, isTornEvent, type ParsedEvent } from './LogLine.ts'
+import { eventOf, isTagged, isTornEvent, type ParsedEvent } from './LogLine.ts'
 import { describeUnknown, type SkippedEvent } from './Unknown.ts'
 import { traceOfEtcd } from './Translator.ts'
 import type { Lines, NumberedText, TraceProblem } from '../Lines.ts'
@@ -20,6 +20,34 @@ export const MAX_EVENTS = 1_000_000
  * translation allocates a placeholder for each entry.
  */
 export const MAX_ENTRIES = 10_000_000
+
+const TOO_MANY_EVENTS: TraceProblem = {
+  message: `the file has more than ${MAX_EVENTS} events, the limit for an etcd log; check a shorter prefix of the file`,
+}
+
+/** After this many events, the file's events are counted, which is much cheaper than keeping them. */
+const EVENTS_BEFORE_COUNTING = 10_000
+
+/** The memory that the translation allocates, in addition to the events themselves. */
+const BYTES_PER_EVENT = 600
+const BYTES_PER_ENTRY = 64
+
+/** Lets the reader reject a log that is too large before it has loaded the log. */
+export interface LogAccess {
+  /** Reads the log again from its start. */
+  readonly reread?: () => AsyncIterable<Lines<NumberedText>>
+  /** Throws if so many more bytes do not fit in memory. */
+  readonly reserveMemory?: ((bytes: number) => void) | undefined
+}
+
+const hasTooManyEvents = async ({ reread }: LogAccess): Promise<boolean> => {
+  let events = 0
+  for await (const batch of reread?.() ?? []) {
+    if (E.isRight(batch)) events += batch.right.lines.filter(({ text }) => isTagged(text)).length
+    if (events > MAX_EVENTS) return true
+  }
+  return false
+}
 
 /** Collects the events of a log, and attaches each unknown event to its server's next known event. */
 const createEventList = () => {
@@ -50,9 +78,11 @@ const createEventList = () => {
  */
 export const openEtcd = async (
   texts: AsyncIterable<Lines<NumberedText>>,
+  access: LogAccess,
 ): Promise<E.Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
   const { events, skipped, add } = createEventList()
   let entries = 0
+  let isCounted = false
   let end: { readonly tornLine?: number } = {}
   for await (const batch of texts) {
     if (E.isLeft(batch)) return batch
@@ -78,10 +108,13 @@ export const openEtcd = async (
           message: `the messages up to this line contain more than ${MAX_ENTRIES} entries, the limit for an etcd log; truncate the file before this line`,
         })
     }
-    if (events.length + skipped.length > MAX_EVENTS)
-      return E.left({
-        message: `the file has more than ${MAX_EVENTS} events, the limit for an etcd log; check a shorter prefix of the file`,
-      })
+    const count = events.length + skipped.length
+    if (count > MAX_EVENTS) return E.left(TOO_MANY_EVENTS)
+    if (!isCounted && count > EVENTS_BEFORE_COUNTING) {
+      if (await hasTooManyEvents(access)) return E.left(TOO_MANY_EVENTS)
+      isCounted = true
+    }
+    access.reserveMemory?.(count * BYTES_PER_EVENT + entries * BYTES_PER_ENTRY)
   }
   const [unknown] = skipped
   if (unknown !== undefined && events.length === 0)

@@ -109,3 +109,9 @@ test('a module beyond the limit on modules is not reported as missing', async (t
   )
   t.regex(output, /^Loading `M499` exceeds the limit of 500 modules/)
 })
+
+test('a set that is too large to enumerate is an error', async (t) => {
+  const { code, output } = await explore(MODULE.replace('x = 0', 'x \\in SUBSET (1..30)'), MODEL)
+  t.is(code, 2)
+  t.regex(output, /1,?000,?000/)
+})
