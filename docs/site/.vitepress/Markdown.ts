@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path/posix'
 import type { MarkdownOptions } from 'vitepress'
+import { markDefinitions } from '../../../scripts/site/Definitions.ts'
 import { anchorOf, hrefOf, repositoryUrl } from '../../../scripts/site/Links.ts'
 import { withoutMarkdownOnly } from '../../../scripts/site/MarkdownOnly.ts'
 import { layOutPairs, sideBySide } from '../../../scripts/site/SideBySide.ts'
@@ -118,6 +119,12 @@ const dropEmptyHeaders = ({ core }: Markdown): void => {
   })
 }
 
+const anchorDefinitions = ({ renderer }: Markdown): void => {
+  const render = renderer.render.bind(renderer)
+  renderer.render = (tokens, options, env: PageEnv) =>
+    markDefinitions(env.relativePath, render(tokens, options, env))
+}
+
 /** Returns the site's Markdown options. `environment` supplies the repository URL in CI. */
 export const markdownOf = (environment: NodeJS.ProcessEnv): MarkdownOptions => ({
   // The default syntax highlighting themes have too little contrast to be accessible.
@@ -130,6 +137,7 @@ export const markdownOf = (environment: NodeJS.ProcessEnv): MarkdownOptions => (
     collapseHelp(md)
     drawDots(md)
     dropEmptyHeaders(md)
+    anchorDefinitions(md)
     linkToSources(md, repositoryUrl(environment))
     const { highlight } = md.options
     md.options.highlight = (code, language, attributes) => {
