@@ -65,7 +65,7 @@ test('a split vote is credited during playback, which then stops', async (t) => 
 test('a new command in the Figure 8 exercise gets an unused name', async (t) => {
   const { page, goal } = await openGoal(t, 'learn/committing-entries')
   await act(goal, 's1, leader', 'Write')
-  t.regex(await goal.getByRole('link').getAttribute('href'), /client\+s1\+z$/)
+  t.regex(await goal.getByRole('link').getAttribute('href'), /client\+s1\+z;end$/)
   t.notRegex(await page.locator('main').innerText(), /localhost/)
 })
 
@@ -136,7 +136,8 @@ test('the link below an exercise opens the same run in the playground', async (t
   t.regex(await goal.locator('.reached').innerText(), /s1 saw a higher term/)
   await goal.getByRole('link').click()
   await page.locator('.properties').waitFor()
-  t.regex(page.url(), /\/learn\/playground(\.html)?#cluster\+s1\+s2\+s3;.*deliver\+first\+s2\+s1/)
+  t.regex(page.url(), /\/learn\/playground(\.html)?#step\+\d+;cluster\+s1\+s2\+s3;/)
+  t.regex(await page.locator('.narration').innerText(), /s1 receives from s2: AppendEntries/)
   t.deepEqual(errors, [])
 })
 

@@ -6,7 +6,7 @@ import { hasFocus, openPage, overflow, violations } from './site.mjs'
 
 const PAGE = '/learn/playground'
 
-const HEALTHY = '#cluster+s1+s2+s3+s4+s5;quietly+timeout+s1;quietly+deliver'
+const HEALTHY = ';cluster+s1+s2+s3+s4+s5;quietly+timeout+s1;quietly+deliver;end'
 
 const logs = (page) => page.locator('.log').allInnerTexts()
 /** Selects by text, because the panel shows the previous action until the next one is evaluated. */
@@ -166,10 +166,12 @@ test('the Back button restores the original run after the user rewinds and forks
   await page.getByRole('button', { name: 's3, follower' }).click()
   await page.getByRole('button', { name: 'Crash', exact: true }).click()
   await page.locator('.role', { hasText: 'down' }).waitFor()
-  t.true(page.url().endsWith('#cluster+s1+s2+s3;crash+s3'))
+  t.true(page.url().endsWith('#step+1;cluster+s1+s2+s3;crash+s3;end'))
   await page.goBack()
+  await page.locator('.role', { hasText: 'down' }).waitFor({ state: 'detached' })
+  await page.getByRole('slider').press('End')
   await page.locator('.role', { hasText: 'leader' }).waitFor()
-  t.true(page.url().endsWith(address))
+  t.true(page.url().includes(address.slice(1)))
 })
 
 test('a rejected command shows the reason and the false conjunct', async (t) => {

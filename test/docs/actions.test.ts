@@ -1,14 +1,9 @@
 /** Checks the block that the lessons show for each action. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { linkedStepOf, runAt } from '../../docs/site/playground/Address.ts'
+import { openLink } from '../../docs/site/playground/Link.ts'
 import { actionsBetween } from '../../docs/site/playground/AttemptedAction.ts'
-import {
-  displayedPassageOf,
-  momentIndexOf,
-  playerOf,
-  seek,
-} from '../../docs/site/playground/Player.ts'
+import { displayedPassageOf, momentIndexOf } from '../../docs/site/playground/Player.ts'
 import { COLUMNS, pairsIn } from '../../scripts/pages/Pair.ts'
 import { hrefOf } from '../../scripts/site/Links.ts'
 import { actionBlocks } from '../../scripts/site/SideBySide.ts'
@@ -49,26 +44,20 @@ for (const { action, text } of blocks)
     t.regex(text, /^> \*\*[^*]*§\d[^*]*\*\* \w/)
     const [, link = ''] = /in a run\]\((.*?)\)/.exec(text) ?? []
     const [, fragment = ''] = hrefOf(undefined, 'learn/terms.md', link)?.split('#') ?? []
-    const [run, step] = [await runAt(fragment, loadScenario), linkedStepOf(fragment)]
-    if (run?._tag !== 'Right' || step === null) throw new Error(`${link} opens no run`)
-    const [before, after] = run.right.slice(step.index - 1)
+    const opened = await openLink(fragment, loadScenario)
+    if (opened._tag === 'Left') throw new Error(`${link} opens no run: ${opened.left}`)
+    const { player } = opened.right
+    const step = Number(/@(\d+)/.exec(fragment)?.[1])
+    const [before, after] = player.run.slice(step - 1)
     if (before === undefined || after === undefined) throw new Error(`${link} opens no step`)
-    t.is(step.action, action)
-    const player = seek(playerOf(run.right), step.index)
-    t.is(momentIndexOf(player), step.index)
+    t.like(opened.right, { action, warning: null })
+    t.is(momentIndexOf(player), step)
     t.is(displayedPassageOf(player)?.prose, after.prose)
     t.not(after.prose, '', 'the step needs a comment in its scenario')
     t.true(actionsTaken(before, after).includes(action))
     const enabled = Object.entries(after.cluster.constants.options).filter(([, isOn]) => isOn)
     t.deepEqual(enabled.map(([name]) => name).toSorted(), pairsIn(text)[0]?.options.toSorted())
   })
-
-test('a link to a step may omit the action', async (t) => {
-  const fragment = '#LeaseRead/ServesDuringLease@25'
-  t.like(await runAt(fragment, loadScenario), { _tag: 'Right' })
-  t.deepEqual(linkedStepOf(fragment), { index: 25, action: null })
-  t.is(linkedStepOf('#break/VotesTwice@7'), null)
-})
 
 test('only pair blocks put excerpts side by side, and no excerpt tests an option', (t) => {
   for (const lesson of lessons) {

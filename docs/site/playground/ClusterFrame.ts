@@ -187,7 +187,7 @@ export const frameOf = (player: Player): ClusterFrame<Flight> => ({
       lane: flight.lane,
       progress,
       opacity,
-      isInFlight: flight.endsAtMs === null,
+      isInFlight: flight.endsAtMs === null || player.timeMs < flight.endsAtMs,
     }),
   ),
   variables: variablesOf(momentOf(player).cluster),

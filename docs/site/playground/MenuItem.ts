@@ -157,9 +157,12 @@ const selectorOf = (cluster: Cluster, message: Message): string | undefined => {
 
 /** Returns the menu for a message that is in flight at the end of the run. */
 export const messageMenuItems = (run: ScenarioRun, message: Message): readonly MenuItem[] => {
-  const name = selectorOf(lastOf(run).cluster, message)
-  const disabledReason =
-    name === undefined ? 'deliver or drop an earlier message on this link first' : null
+  const { cluster } = lastOf(run)
+  const name = selectorOf(cluster, message)
+  const obstacle = cluster.inFlight.includes(message)
+    ? 'deliver or drop an earlier message on this link first'
+    : 'the message is no longer in flight'
+  const disabledReason = name === undefined ? obstacle : null
   const verbs = {
     Deliver: ['deliver', ''],
     // The recipient crashes right after it responds, so any later disk write is lost.

@@ -1,19 +1,8 @@
 /** The playback state of a run. It is immutable, and each user action returns a new `Player`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
-import { mayCampaign } from '../../../src/raft/LeaderElection.ts'
-import type { Server } from '../../../src/raft/Server.ts'
-import type { Cluster } from '../scenario/Cluster.ts'
-import { crosses } from '../scenario/Partition.ts'
-import { leaderAmong, runningServers } from './Display.ts'
-import {
-  endTimeMs,
-  type Timeline,
-  timelineOf,
-  FLIGHT_MS,
-  momentIndexAt,
-  electionTimeoutMs,
-} from './Timeline.ts'
+import { automaticStep } from './FreeRunning.ts'
+import { endTimeMs, type Timeline, timelineOf, FLIGHT_MS, momentIndexAt } from './Timeline.ts'
 import { runCommand, lastOf, type RunMoment, type ScenarioRun, upTo } from '../scenario/Run.ts'
 
 export interface Player {
@@ -21,7 +10,10 @@ export interface Player {
   readonly timeline: Timeline
   readonly timeMs: number
   readonly isPlaying: boolean
-  /** True if the player extends the run automatically, as if the cluster were running by itself. */
+  /**
+   * True if the player extends the run automatically, as if the cluster were running by itself. The
+   * moments after the displayed one then exist only to animate the messages, even during a pause.
+   */
   readonly isFreeRunning: boolean
   /**
    * The moment at which playback last resumed. Playback pauses at the next new scenario comment.
@@ -68,9 +60,17 @@ export const narrationOf = (moment: RunMoment): readonly string[] =>
     ? []
     : moment.narration
         .filter((line) => !line.startsWith('  ->'))
-        .map((line) => line.trim().replace('->', '→'))
+        .map((line) => line.trim().replace(' -> ', ' → '))
 
-export const isAtEnd = (player: Player): boolean => player.timeMs >= endTimeMs(player.timeline)
+export const isAtLastStep = (player: Player): boolean =>
+  momentIndexOf(player) === player.run.length - 1
+
+/** Returns the run up to the displayed moment. */
+export const playedRunOf = (player: Player): ScenarioRun => upTo(player.run, momentIndexOf(player))
+
+/** Returns the run without the moments that a free-running cluster has generated ahead of playback. */
+export const settledRunOf = (player: Player): ScenarioRun =>
+  player.isFreeRunning ? playedRunOf(player) : player.run
 
 /** Returns the time at which playback pauses: just before the next scenario comment, or the end. */
 const nextPauseMs = ({ run, timeline, resumeIndex }: Player): number => {
@@ -112,55 +112,12 @@ export const displayedPassageOf = (player: Player): Passage | null => {
   return passageAt(run, Math.min(momentIndexOf(player) + (isOnStep ? 0 : 1), run.length - 1))
 }
 
-/**
- * Returns the next timer that fires among servers that can reach one another. A leader sends
- * heartbeats. Without a leader, the server with the shortest election timeout starts an election.
- */
-const nextTimerCommand = (
-  { constants, nodes }: Cluster,
-  side: readonly Server[],
-): string | null => {
-  const leader = leaderAmong(side)
-  if (leader !== undefined) return `heartbeat ${leader.id}`
-  const timeoutMs = ({ id }: Server) => electionTimeoutMs(id, nodes[id]?.timerResets ?? 0)
-  const [next] = side
-    .filter((server) => mayCampaign(constants, server))
-    .toSorted((a, b) => timeoutMs(a) - timeoutMs(b))
-  return next === undefined ? null : `timeout ${next.id}`
-}
-
-/**
- * Returns the next command of a free-running cluster, or null if nothing can happen. Messages are
- * delivered in send order. If none are in flight, a timer fires. The two sides of a partition take
- * turns.
- */
-const nextAutomaticCommand = (run: ScenarioRun): string | null => {
-  const { cluster } = lastOf(run)
-  const [message] = cluster.inFlight
-  if (message !== undefined) return `deliver first ${message.source} ${message.dest}`
-  const timer = run.findLast(({ command }) => /^(heartbeat|timeout) /.test(command))
-  const [, source = ''] = timer?.command.split(' ') ?? []
-  const servers = runningServers(cluster)
-  const otherSide = servers.filter(({ id }) => crosses(cluster.partition, { source, dest: id }))
-  return (
-    nextTimerCommand(cluster, otherSide) ??
-    nextTimerCommand(
-      cluster,
-      servers.filter((server) => !otherSide.includes(server)),
-    )
-  )
-}
-
-/** A free-running cluster stops after this many moments, in case the page is left open. */
-const MAX_MOMENTS = 1500
-
 /** Extends the run two message flights past the playback time, so that deliveries are animated. */
 const extendRun = (player: Player): Player => {
   let { run, timeline } = player
-  while (endTimeMs(timeline) < player.timeMs + 2 * FLIGHT_MS && run.length < MAX_MOMENTS) {
-    const command = nextAutomaticCommand(run)
-    const next = command === null ? null : runCommand(run, command)
-    if (next?._tag !== 'Right') break
+  while (endTimeMs(timeline) < player.timeMs + 2 * FLIGHT_MS) {
+    const next = automaticStep(run)
+    if (next._tag === 'Left') break
     run = next.right
     timeline = timelineOf(run)
   }
@@ -176,11 +133,21 @@ export const advance = (player: Player, ms: number): Player => {
   return { ...extended, timeMs, isPlaying: timeMs < pauseMs }
 }
 
-/** Resumes playback. At the end of the run, the cluster starts running by itself. */
-export const resume = (player: Player): Player => ({
+/** Returns the reason that a free-running cluster has stopped by itself, or null if it has not. */
+export const stopReasonOf = (player: Player): string | null => {
+  if (!player.isFreeRunning || player.isPlaying || !isAtLastStep(player)) return null
+  const next = automaticStep(player.run)
+  return next._tag === 'Left' ? next.left : null
+}
+
+/** Resumes playback. By default, the cluster runs by itself if no step is left to play. */
+export const resume = (
+  player: Player,
+  isFreeRunning = player.isFreeRunning || isAtLastStep(player),
+): Player => ({
   ...player,
   isPlaying: true,
-  isFreeRunning: isAtEnd(player),
+  isFreeRunning,
   resumeIndex: momentIndexOf(player) + 1,
 })
 
@@ -191,14 +158,7 @@ export const runFreely = (player: Player): Player => ({
   isFreeRunning: true,
 })
 
-/**
- * Pauses playback. A free-running cluster first plays the moments that it has already generated.
- */
-export const pause = (player: Player): Player => ({
-  ...player,
-  isPlaying: player.isFreeRunning,
-  isFreeRunning: false,
-})
+export const pause = (player: Player): Player => ({ ...player, isPlaying: false })
 
 /** Pauses the player at the moment with the given index. */
 export const seek = (player: Player, index: number): Player => ({
@@ -211,13 +171,23 @@ export const seek = (player: Player, index: number): Player => ({
   isFreeRunning: false,
 })
 
-/** Returns true if the player is paused before the last moment, so a command would fork the run. */
-export const isRewound = (player: Player): boolean =>
-  !player.isPlaying && momentIndexOf(player) < player.run.length - 1
+/** Returns true if the run has steps after the displayed one, which a command would replace. */
+export const hasLaterSteps = (player: Player): boolean =>
+  !player.isFreeRunning && !isAtLastStep(player)
+
+/** Returns the played run, without a comment whose remaining steps will now never happen. */
+const forkPointOf = (player: Player): ScenarioRun => {
+  const played = playedRunOf(player)
+  const passage = hasLaterSteps(player) ? passageAt(player.run, played.length) : null
+  const [first, ...others] = played
+  const unlabeled = (moment: RunMoment, k: number): RunMoment =>
+    passage !== null && k >= passage.from ? { ...moment, prose: '', line: 0 } : moment
+  return [unlabeled(first, 0), ...others.map((moment, k) => unlabeled(moment, k + 1))]
+}
 
 /**
- * Executes commands in order and resumes playback. If the player is paused or free-running, the
- * commands replace everything after the displayed moment. Otherwise, they are appended to the run.
+ * Replaces everything after the displayed moment with the commands, and plays them. The first takes
+ * effect at once, so that a command that follows immediately cannot replace it.
  *
  * Returns Left with an error message if a command fails.
  */
@@ -225,8 +195,7 @@ export const executeCommands = (
   player: Player,
   ...commands: readonly string[]
 ): Either<string, Player> => {
-  const replacesFuture = player.isFreeRunning || !player.isPlaying
-  const before = replacesFuture ? upTo(player.run, momentIndexOf(player)) : player.run
+  const before = forkPointOf(player)
   let run = before
   for (const command of commands) {
     const next = runCommand(run, command)
@@ -234,11 +203,12 @@ export const executeCommands = (
     run = next.right
   }
   const timeline = timelineOf(run)
-  // Skip most of the pause before the first new moment, so that a click has a prompt effect.
-  const skipToMs = (timeline.timesMs[before.length] ?? 0) - FLIGHT_MS / 2
-  const previousMs = timeline.timesMs[before.length - 1] ?? 0
-  const timeMs =
-    replacesFuture && !player.isFreeRunning ? Math.max(previousMs, skipToMs) : player.timeMs
-  const next = { ...player, run, timeline, timeMs, isPlaying: true, resumeIndex: before.length }
-  return right(player.isFreeRunning ? extendRun(next) : next)
+  return right({
+    run,
+    timeline,
+    timeMs: timeline.timesMs[before.length] ?? endTimeMs(timeline),
+    isPlaying: true,
+    isFreeRunning: player.isFreeRunning && player.isPlaying,
+    resumeIndex: before.length,
+  })
 }

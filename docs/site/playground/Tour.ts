@@ -3,9 +3,19 @@
  * lose a committed entry, then disables the election restriction (§5.4.1) and succeeds.
  */
 import type { ServerId } from '../../../src/raft/Scalars.ts'
-import { executeCommands, seek, type Player, playerOf } from './Player.ts'
+import { encodeValue, parseCommand } from '../scenario/Command.ts'
 import { upTo } from '../scenario/Run.ts'
 import { runOf } from './Address.ts'
+import { leaderOf } from './Display.ts'
+import {
+  executeCommands,
+  isAtLastStep,
+  momentIndexOf,
+  momentOf,
+  type Player,
+  playerOf,
+  seek,
+} from './Player.ts'
 
 /** The client commands that the visitor has entered, in order. */
 type Words = readonly string[]
@@ -19,9 +29,9 @@ interface Task {
   /** If present, the task asks for a client command and uses this value when the input is empty. */
   readonly word?: string
   readonly commands: (words: Words) => readonly string[]
-  /** Returns the caption to display while the task's commands are playing. */
-  readonly progressText: (words: Words) => string
-  /** Returns the caption to display after the task's commands have played. */
+  /** Returns the caption of the task's steps before the last one. A task of one step has none. */
+  readonly progressText?: (words: Words, leader: ServerId | undefined) => string
+  /** Returns the caption of the task's last step. */
   readonly outcome: (words: Words) => string
   /** The index of an earlier task. The run is rewound to just before that task. */
   readonly rewindTo?: number
@@ -30,13 +40,22 @@ interface Task {
 /** The safety rule that the tour disables. */
 export const TOUR_RULE = 'UpToDate'
 
+const electionText =
+  (candidate: ServerId) =>
+  (_: Words, leader: ServerId | undefined): string =>
+    leader === candidate
+      ? `${candidate} has a majority of the votes, and contacts its followers.`
+      : `${candidate} has timed out, and requests votes.`
+
+const CRASH_TEXT = 's1 is down. Its delayed messages will never arrive.'
+
 const tasks: readonly Task[] = [
   {
     instruction: () => '',
     server: null,
     buttonLabel: '',
     commands: () => ['timeout s1', 'deliver'],
-    progressText: () => 's1 times out first and requests votes.',
+    progressText: electionText('s1'),
     outcome: () => 'A majority voted for s1, so it is the leader.',
   },
   {
@@ -44,7 +63,7 @@ const tasks: readonly Task[] = [
     server: 's1',
     buttonLabel: 'Write',
     word: 'hello',
-    commands: ([first]) => [`client s1 ${first ?? ''}`, 'exchange s1 s2 s3'],
+    commands: ([first = '']) => [`client s1 ${encodeValue(first)}`, 'exchange s1 s2 s3'],
     progressText: ([first]) =>
       `s1 sends “${first ?? ''}” to all followers. Its messages to s4 and s5 are delayed.`,
     outcome: ([first]) => `“${first ?? ''}” is on three of five servers, so it is committed.`,
@@ -54,7 +73,7 @@ const tasks: readonly Task[] = [
     server: 's1',
     buttonLabel: 'Crash',
     commands: () => ['crash s1', 'drop s1 *'],
-    progressText: () => 's1 is down, and its in-flight messages are lost.',
+    progressText: () => CRASH_TEXT,
     outcome: ([first]) => `s4 and s5 never received “${first ?? ''}”.`,
   },
   {
@@ -62,7 +81,7 @@ const tasks: readonly Task[] = [
     server: 's5',
     buttonLabel: 'Time out',
     commands: () => ['timeout s5', 'deliver'],
-    progressText: () => 's5 requests votes.',
+    progressText: electionText('s5'),
     outcome: () =>
       's2 and s3 deny their votes: their logs are more up-to-date. s5 gets only two of five.',
   },
@@ -71,7 +90,7 @@ const tasks: readonly Task[] = [
     server: 's2',
     buttonLabel: 'Time out',
     commands: () => ['timeout s2', 'deliver'],
-    progressText: () => 's2 requests votes.',
+    progressText: electionText('s2'),
     outcome: ([first]) => `s2 is the leader, and every server now has “${first ?? ''}”.`,
   },
   {
@@ -80,7 +99,6 @@ const tasks: readonly Task[] = [
     buttonLabel: 'Disable this rule',
     rewindTo: 2,
     commands: () => [`strike ${TOUR_RULE}`],
-    progressText: () => 'Rewinding to before the crash.',
     outcome: () => 'We are back before the crash, with the rule disabled.',
   },
   {
@@ -88,7 +106,7 @@ const tasks: readonly Task[] = [
     server: 's1',
     buttonLabel: 'Crash',
     commands: () => ['crash s1', 'drop s1 *'],
-    progressText: () => 's1 is down, and its in-flight messages are lost.',
+    progressText: () => CRASH_TEXT,
     outcome: ([first]) => `As before, s4 and s5 never received “${first ?? ''}”.`,
   },
   {
@@ -96,7 +114,7 @@ const tasks: readonly Task[] = [
     server: 's5',
     buttonLabel: 'Time out',
     commands: () => ['timeout s5', 'deliver'],
-    progressText: () => 's5 requests votes.',
+    progressText: electionText('s5'),
     outcome: ([first]) =>
       `This time s5 wins without “${first ?? ''}”, which violates Leader Completeness.`,
   },
@@ -105,7 +123,7 @@ const tasks: readonly Task[] = [
     server: 's5',
     buttonLabel: 'Write',
     word: 'bye',
-    commands: ([, second]) => [`client s5 ${second ?? ''}`, 'deliver'],
+    commands: ([, second = '']) => [`client s5 ${encodeValue(second)}`, 'deliver'],
     progressText: ([, second]) => `s5 sends “${second ?? ''}” to all followers.`,
     outcome: ([first]) => `The followers accept the new entry, which overwrites “${first ?? ''}”.`,
   },
@@ -114,60 +132,82 @@ const tasks: readonly Task[] = [
     server: 's1',
     buttonLabel: 'Restart',
     commands: () => ['restart s1', 'heartbeat s5', 'deliver'],
-    progressText: () => 's1 restarts and hears from the new leader.',
+    progressText: () => 's1 is running again, so the new leader can reach it.',
     outcome: ([first]) =>
-      `“${first ?? ''}” was committed, but no server has it anymore. You lost it.`,
+      `“${first ?? ''}” was committed in term 1, but no server has that entry anymore. You lost it.`,
   },
 ]
 
-/**
- * Reduces user input to at most 8 characters that are safe in a scenario command. Returns
- * `fallback` if no characters remain.
- */
-export const sanitizeWord = (input: string, fallback: string): string => {
-  const word = input.replace(/[^\p{L}\p{N}_!?.-]/gu, '').slice(0, 8)
-  return word === '' ? fallback : word
-}
-
 /** A visitor's progress through the tour. */
-export interface Tour {
-  readonly player: Player
+export interface TourProgress {
   readonly words: Words
-  /** For each task that has been started, the length of the run before that task. */
+  /** For each task that has been started, the index of its first step. */
   readonly taskStarts: readonly number[]
 }
 
-const currentTask = ({ taskStarts }: Tour): Task | undefined => tasks[taskStarts.length - 1]
+export interface Tour extends TourProgress {
+  readonly player: Player
+}
 
 /** Returns the next task, or undefined if the tour is over. */
-export const nextTask = ({ taskStarts }: Tour): Task | undefined => tasks[taskStarts.length]
+export const nextTask = ({ taskStarts }: TourProgress): Task | undefined => tasks[taskStarts.length]
 
-/**
- * Returns the current caption and the next instruction. The instruction is empty during playback.
- */
+/** Returns true if the tour waits for the visitor to perform the next task. */
+export const isWaiting = ({ player }: Tour): boolean => !player.isPlaying && isAtLastStep(player)
+
+/** Returns the index of the task that took a step. A later task may have rewound earlier ones. */
+const taskAt = ({ taskStarts }: Tour, step: number): number =>
+  taskStarts.findLastIndex((start) => start <= step)
+
+const captionOf = (tour: Tour): string => {
+  const { player, words } = tour
+  const step = momentIndexOf(player)
+  const task = tasks[taskAt(tour, step)]
+  if (task === undefined) return 'All five servers start as followers with empty logs.'
+  const isDone = isAtLastStep(player) || taskAt(tour, step + 1) !== taskAt(tour, step)
+  return isDone || task.progressText === undefined
+    ? task.outcome(words)
+    : task.progressText(words, leaderOf(momentOf(player).cluster)?.id)
+}
+
+const instructionOf = (tour: Tour): string => {
+  if (isWaiting(tour)) return nextTask(tour)?.instruction(tour.words) ?? ''
+  return tour.player.isPlaying ? '' : 'Press ▶ to continue.'
+}
+
+/** Returns the caption of the displayed step, and an instruction, which is empty during playback. */
 export const captionsOf = (
   tour: Tour,
-): { readonly outcome: string; readonly instruction: string } => {
-  const done = currentTask(tour)
-  if (tour.player.isPlaying)
-    return { outcome: done?.progressText(tour.words) ?? '', instruction: '' }
-  return {
-    outcome: done?.outcome(tour.words) ?? '',
-    instruction: nextTask(tour)?.instruction(tour.words) ?? '',
-  }
-}
+): { readonly outcome: string; readonly instruction: string } => ({
+  outcome: captionOf(tour),
+  instruction: instructionOf(tour),
+})
+
+const wordsWith = ({ words }: Tour, task: Task, word: string): Words =>
+  task.word === undefined ? words : [...words, word || task.word]
 
 /** Performs the next task and starts playing it. Returns the tour unchanged if it is over. */
 export const performNextTask = (tour: Tour, word = ''): Tour => {
   const task = nextTask(tour)
   if (task === undefined) return tour
   const { player, taskStarts } = tour
-  const words = task.word === undefined ? tour.words : [...tour.words, word || task.word]
-  const rewindLength = task.rewindTo === undefined ? undefined : taskStarts[task.rewindTo]
-  const from = rewindLength === undefined ? player : playerOf(upTo(player.run, rewindLength - 1))
-  const next = executeCommands(seek(from, from.run.length), ...task.commands(words))
+  const words = wordsWith(tour, task, word)
+  const rewound = task.rewindTo === undefined ? undefined : taskStarts[task.rewindTo]
+  const start = rewound ?? player.run.length
+  const from = seek(playerOf(upTo(player.run, start - 1)), start)
+  const next = executeCommands(from, ...task.commands(words))
   if (next._tag === 'Left') throw new Error(`a command in the tour failed: ${next.left}`)
-  return { player: next.right, words, taskStarts: [...taskStarts, player.run.length] }
+  return { player: next.right, words, taskStarts: [...taskStarts, start] }
+}
+
+/** Performs the next task if it begins with a command from a server's menu, or else returns null. */
+export const performByCommand = (tour: Tour, command: string): Tour | null => {
+  const task = nextTask(tour)
+  const parsed = parseCommand(command)
+  if (task === undefined || parsed._tag === 'Left' || !isAtLastStep(tour.player)) return null
+  const word = parsed.right._tag === 'Client' ? parsed.right.value : ''
+  const [expected] = task.commands(wordsWith(tour, task, word))
+  return command === expected ? performNextTask(tour, word) : null
 }
 
 const fiveServers = (setup: string): Player => {
@@ -185,3 +225,11 @@ export const healthyCluster = (): Player => {
 /** Returns a new tour that is already playing its first task, the initial election. */
 export const newTour = (): Tour =>
   performNextTask({ player: fiveServers(''), words: [], taskStarts: [] })
+
+/** Returns the tour with `count` tasks started, or null if it has no such point. */
+export const tourAfter = (count: number, words: Words): Tour | null => {
+  if (tasks[count - 1] === undefined) return null
+  return tasks
+    .slice(1, count)
+    .reduce((tour) => performNextTask(tour, words[tour.words.length]), newTour())
+}

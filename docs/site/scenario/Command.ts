@@ -111,6 +111,16 @@ const MESSAGE_TYPES: readonly Message['type'][] = [
   'InstallSnapshotResponse',
 ]
 
+/** Returns a client's command as one word of a scenario. A space becomes `\u0020`, as in JSON. */
+export const encodeValue = (value: RaftCommand): string =>
+  value.replace(
+    /[\s;\\\p{Surrogate}]/gu,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+
+export const decodeValue = (word: string): RaftCommand =>
+  word.replace(/\\u([\da-f]{4})/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)))
+
 const usageError = (message: string): Parsed<never> => E.left(`${message}; expected ${USAGE}`)
 
 /** Returns the words before and after the first occurrence of `word`. */
@@ -258,7 +268,7 @@ const parseStepCommand = (
     return E.right({ _tag: 'Ask', id: leaderRequest[0], request: leaderRequest[1], crash })
   if (id === undefined) return null
   if (verb === 'client' && value !== undefined && rest.length === 0)
-    return E.right({ _tag: 'Client', id, value, crash })
+    return E.right({ _tag: 'Client', id, value: decodeValue(value), crash })
   const entry = Object.entries(SINGLE_SERVER_COMMANDS).find(([name]) => name === verb)
   return value !== undefined || entry === undefined ? null : E.right({ _tag: entry[1], id, crash })
 }

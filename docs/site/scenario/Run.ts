@@ -304,6 +304,7 @@ const deliverAllLength = (run: ScenarioRun, from: number): number => {
   for (let k = from; k < run.length; k += 1) {
     const [message] = run[k - 1]?.cluster.inFlight ?? []
     if (message === undefined || run[k]?.command !== deliverFirstCommand(message)) return 0
+    if (run[k]?.quiet !== run[from]?.quiet) return 0
     if (run[k]?.cluster.inFlight.length === 0) return k - from + 1
   }
   return 0

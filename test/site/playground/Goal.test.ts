@@ -29,7 +29,7 @@ const loadScenario = (name: string): Promise<string | undefined> => {
 
 const startOf = async (name: GoalName): Promise<ScenarioRun> => {
   const run = await runAt(goals[name].scenario, loadScenario)
-  if (run?._tag !== 'Right') throw new Error(`${name}: ${run?.left ?? 'no run'}`)
+  if (run._tag === 'Left') throw new Error(`${name}: ${run.left}`)
   return exerciseStart(goals[name], run.right).run
 }
 

@@ -9,7 +9,8 @@ import {
   executeCommands,
   explainedIndexOf,
   seek,
-  isRewound,
+  hasLaterSteps,
+  stopReasonOf,
   advance,
   momentOf,
   momentIndexOf,
@@ -21,13 +22,7 @@ import {
   displayedPassageOf,
 } from '../../../docs/site/playground/Player.ts'
 import { lastOf } from '../../../docs/site/scenario/Run.ts'
-import { atEnd, playerFor } from './playerFor.ts'
-
-const after = (player: Player, ...commands: readonly string[]): Player => {
-  const next = executeCommands(player, ...commands)
-  if (next._tag === 'Left') throw new Error(next.left)
-  return next.right
-}
+import { after, atEnd, playerFor, playFor } from './playerFor.ts'
 
 const leaders = (player: Player): readonly string[] =>
   Object.values(momentOf(player).cluster.nodes).flatMap(({ server, up }) =>
@@ -44,18 +39,30 @@ test('a free-running cluster elects a leader, and elects another after the leade
   player = after(player, `crash ${leader}`)
   for (let k = 0; k < 100; k += 1) player = advance(player, 100)
   t.is(leaders(player).length, 1)
-  const stopped = advance(pause(player), 10_000)
-  t.false(stopped.isPlaying)
+})
+
+test('a pause stops a free-running cluster at once, and it runs on afterward', (t) => {
+  const running = playFor(resume(elected), 1000)
+  const paused = playFor(pause(running), 5000)
+  t.like(paused, { isPlaying: false, timeMs: running.timeMs })
+  t.false(hasLaterSteps(paused))
+  t.is(stopReasonOf(paused), null)
+  t.true(playFor(resume(paused), 10_000).isPlaying)
+})
+
+test('a free-running cluster says why it has stopped by itself', (t) => {
+  const reasonFor = (scenario: string) =>
+    stopReasonOf(playFor(resume(atEnd(playerFor(scenario))), 3000)) ?? ''
+  t.regex(reasonFor('cluster s1 s2; crash s1; crash s2'), /Restart a server/)
+  t.regex(reasonFor(`cluster s1${'; show'.repeat(1499)}`), /only 1500 steps/)
 })
 
 test('the majority of a partitioned cluster elects a new leader, which remains after healing', (t) => {
-  const runFor = (player: Player, steps: number): Player =>
-    steps === 0 ? player : runFor(advance(player, 100), steps - 1)
-  const split = runFor(after(runFreely(elected), 'partition s1'), 100)
+  const split = playFor(after(runFreely(elected), 'partition s1'), 10_000)
   const [old, successor] = leaders(split)
   t.is(old, 's1')
   t.not(successor, undefined)
-  t.deepEqual(leaders(runFor(after(split, 'heal'), 100)), [successor])
+  t.deepEqual(leaders(playFor(after(split, 'heal'), 10_000)), [successor])
 })
 
 test('a message stops short of the partition and is lost', (t) => {
@@ -88,7 +95,7 @@ test('the server menu moves a server across the partition, but cannot empty the 
 
 test('a command issued after rewinding forks the run at the displayed moment', (t) => {
   const past = seek(elected, 1)
-  t.true(isRewound(past))
+  t.true(hasLaterSteps(past))
   const other = after(past, 'crash s2')
   t.deepEqual(
     other.run.map(({ command }) => command),
@@ -97,9 +104,28 @@ test('a command issued after rewinding forks the run at the displayed moment', (
   t.is(executeCommands(past, 'crash s9')._tag, 'Left')
 })
 
-test('a command issued during playback is appended to the end of the run', (t) => {
-  const first = after(elected, 'heartbeat s1')
-  t.is(after(first, 'crash s1').run.length, elected.run.length + 2)
+test('a command issued during playback takes effect at the displayed moment, and at once', (t) => {
+  const crashed = after(resume(seek(elected, 2)), 'crash s3')
+  t.is(crashed.run.length, 4)
+  t.is(momentOf(crashed).command, 'crash s3')
+})
+
+test('a command does not replace one that was issued just before it', (t) => {
+  for (const player of [elected, playFor(resume(elected), 700)]) {
+    const { run } = after(after(player, 'client s1 one'), 'client s1 two')
+    t.deepEqual(
+      run.slice(-2).map(({ command }) => command),
+      ['client s1 one', 'client s1 two'],
+    )
+  }
+})
+
+test('a comment disappears if a command replaces some of its steps', (t) => {
+  const player = playerFor('cluster s1 s2\n\n# s1 wins.\ntimeout s1\ndeliver\n\n# Two.\ncrash s1\n')
+  const commentAfterForkAt = (step: number) =>
+    displayedPassageOf(seek(after(seek(player, step), 'crash s2'), 1))?.prose
+  t.is(commentAfterForkAt(1), undefined)
+  t.is(commentAfterForkAt(player.run.length - 2), 's1 wins.')
 })
 
 test('the election timer ring of a server runs out when the server starts an election', (t) => {

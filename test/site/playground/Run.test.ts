@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { type Either, isRight } from 'fp-ts/lib/Either.js'
-import { fragmentOf, runAt, runOf } from '../../../docs/site/playground/Address.ts'
+import { addressOf, runAt, runOf } from '../../../docs/site/playground/Address.ts'
 import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/playground/Timeline.ts'
 import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
 import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
@@ -16,8 +16,8 @@ const scenarios = readdirSync(traces, { recursive: true, encoding: 'utf8' })
 
 const loadNothing = (): Promise<undefined> => Promise.resolve(undefined)
 
-const unwrap = (run: Either<string, ScenarioRun> | null): ScenarioRun => {
-  if (run?._tag !== 'Right') throw new Error(run?.left ?? 'no run')
+const unwrap = (run: Either<string, ScenarioRun>): ScenarioRun => {
+  if (run._tag === 'Left') throw new Error(run.left)
   return run.right
 }
 
@@ -32,19 +32,19 @@ test('every scenario runs the same in the playground, in the scenario runner, an
     const expected = runScenario(text)
     const actual = unwrap(runOf(text))
     t.deepEqual(lastOf(actual).cluster.lines, isRight(expected) ? expected.right.lines : [], name)
-    const linked = unwrap(await runAt(`#${fragmentOf(actual)}`, loadNothing))
+    const linked = unwrap(await runAt(addressOf(actual), loadNothing))
     t.deepEqual(lastOf(linked).cluster, lastOf(actual).cluster, name)
   }
 })
 
 test('a URL uses a single deliver command where the run delivers all messages in order', async (t) => {
-  const address = '#cluster+s1+s2+s3;timeout+s1;deliver;client+s1+x;deliver;crash+s1'
+  const address = 'cluster s1 s2 s3;timeout s1;deliver;client s1 x;deliver;crash s1'
   const run = unwrap(await runAt(address, loadNothing))
-  t.is(`#${fragmentOf(run)}`, address)
+  t.is(addressOf(run), address)
   const partial = unwrap(
-    await runAt('#cluster+s1+s2;timeout+s1;deliver+s1+s2;crash+s1', loadNothing),
+    await runAt('cluster s1 s2;timeout s1;deliver s1 s2;crash s1', loadNothing),
   )
-  t.is(fragmentOf(partial), 'cluster+s1+s2;timeout+s1;deliver+first+s1+s2;crash+s1')
+  t.is(addressOf(partial), 'cluster s1 s2;timeout s1;deliver first s1 s2;crash s1')
 })
 
 test('every scenario has a consistent timeline, and violates Figure 3 if and only if it disables a rule', (t) => {
@@ -64,14 +64,6 @@ test('every scenario has a consistent timeline, and violates Figure 3 if and onl
       name,
     )
   }
-})
-
-test('a URL fragment can name a scenario, and unrelated fragments are ignored', async (t) => {
-  const load = (name: string) => Promise.resolve(name === 'A/B' ? 'cluster s1 s2' : undefined)
-  t.is(unwrap(await runAt('#A/B', load)).length, 1)
-  t.is(await runAt('', load), null)
-  t.is(await runAt('#a-heading', load), null)
-  t.is(await runAt('#%', load), null)
 })
 
 test('an invalid scenario reports the failing command and the reason', (t) => {

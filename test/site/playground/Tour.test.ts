@@ -1,6 +1,6 @@
 import test from 'ava'
 import { endTimeMs } from '../../../docs/site/playground/Timeline.ts'
-import { advance, momentOf } from '../../../docs/site/playground/Player.ts'
+import { advance, momentOf, pause, seek } from '../../../docs/site/playground/Player.ts'
 import {
   healthyCluster,
   performNextTask,
@@ -8,7 +8,7 @@ import {
   nextTask,
   captionsOf,
   type Tour,
-  sanitizeWord,
+  performByCommand,
 } from '../../../docs/site/playground/Tour.ts'
 import { showLog } from '../../../src/report/RaftValues.ts'
 
@@ -40,12 +40,38 @@ test('the tour elects a leader before the first user action', (t) => {
   t.is(captionsOf(after(0)).instruction, 'Write a word to the log.')
 })
 
-test('the first caption stays true once the leader is drawn', (t) => {
-  let tour = newTour()
-  while (tour.player.isPlaying && logsOf(tour)[0] === '[]')
-    tour = { ...tour, player: advance(tour.player, 10) }
-  t.is(logsOf(tour)[0], 'leader []')
-  t.is(captionsOf(tour).outcome, 's1 times out first and requests votes.')
+test('a caption describes the displayed step, wherever the visitor pauses or seeks', (t) => {
+  const tour = after(9)
+  for (const step of tour.player.run.keys()) {
+    const shown = { ...tour, player: seek(tour.player, step) }
+    const { outcome } = captionsOf(shown)
+    const logs = logsOf(shown)
+    const copies = logs.filter((log) => log.includes('hello')).length
+    const leader = `s${logs.findIndex((log) => log.startsWith('leader')) + 1}`
+    const claims = [
+      [/on three of five|back before the crash/, copies === 3],
+      [/no server has/, copies === 0],
+      [/requests votes|start as followers|is down/, leader === 's0'],
+      [/majority|wins/, outcome.includes(leader)],
+    ] as const
+    for (const [claim, isTrue] of claims) if (claim.test(outcome)) t.true(isTrue, outcome)
+    t.notRegex(outcome, /^s2 |^$/, 'the rewind has removed the elections of the first attempt')
+  }
+})
+
+test('a pause in the middle of a task shows neither its outcome nor the next task', (t) => {
+  const tour = performNextTask(after(0))
+  t.deepEqual(captionsOf({ ...tour, player: pause(tour.player) }), {
+    outcome: 's1 sends “hello” to all followers. Its messages to s4 and s5 are delayed.',
+    instruction: 'Press ▶ to continue.',
+  })
+})
+
+test('the tour accepts the command of its next task from a menu, and no other', (t) => {
+  t.deepEqual(performByCommand(after(0), 'client s1 a\\u0020b')?.words, ['a b'])
+  t.deepEqual(performByCommand(after(2), 'timeout s5')?.taskStarts, after(3).taskStarts)
+  t.is(performByCommand(after(2), 'timeout s4'), null)
+  t.is(performByCommand({ ...after(2), player: seek(after(2).player, 3) }, 'timeout s5'), null)
 })
 
 test('the tour commits an entry that two of the five servers have not received', (t) => {
@@ -74,11 +100,10 @@ test('free play starts with a leader, empty logs, and all rules enabled', (t) =>
   t.like(momentOf(player).cluster, { disabledRule: null, inFlight: [], partition: [] })
 })
 
-test('the tour accepts Unicode words and strips characters that are scenario syntax', (t) => {
-  t.is(
-    captionsOf(playedToEnd(performNextTask(after(0), 'Grüße'))).outcome.includes('“Grüße”'),
-    true,
-  )
-  t.is(sanitizeWord(' a; crash s1', 'hello'), 'acrashs1')
-  t.is(sanitizeWord(' ; ', 'hello'), 'hello')
+test('the tour writes a word as typed, even if it looks like scenario syntax', (t) => {
+  for (const word of ['Grüße', 'set x=1', ' a; crash s1']) {
+    const tour = playedToEnd(performNextTask(after(0), word))
+    t.like(momentOf(tour.player).history.committed, [{ entry: { value: word } }])
+    t.true(captionsOf(tour).outcome.includes(`“${word}”`))
+  }
 })

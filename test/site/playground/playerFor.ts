@@ -1,5 +1,11 @@
 import { runOf } from '../../../docs/site/playground/Address.ts'
-import { type Player, playerOf, seek } from '../../../docs/site/playground/Player.ts'
+import {
+  advance,
+  executeCommands,
+  type Player,
+  playerOf,
+  seek,
+} from '../../../docs/site/playground/Player.ts'
 
 /** Returns a player at the start of a scenario. Throws if the scenario is invalid. */
 export const playerFor = (scenario: string): Player => {
@@ -9,3 +15,14 @@ export const playerFor = (scenario: string): Player => {
 }
 
 export const atEnd = (player: Player): Player => seek(player, player.run.length)
+
+/** Executes commands as a user would. Throws if one fails. */
+export const after = (player: Player, ...commands: readonly string[]): Player => {
+  const next = executeCommands(player, ...commands)
+  if (next._tag === 'Left') throw new Error(next.left)
+  return next.right
+}
+
+/** Advances playback in frames of 100 ms. */
+export const playFor = (player: Player, ms: number): Player =>
+  ms <= 0 ? player : playFor(advance(player, 100), ms - 100)

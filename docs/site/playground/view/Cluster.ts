@@ -42,7 +42,8 @@ const box = ({ entry, status, committedEntry }: DisplayEntry): VNode => {
   const label = entryLabel(entry)
   const members = isConfigurationEntry(entry) && !isJoint(entry.configuration)
   const classes = ['box', status, termColorClass(entry.term), { members }]
-  return h('li', { class: classes, title: label }, [
+  const letters = label.length + (committedEntry === null ? 0 : entryLabel(committedEntry).length)
+  return h('li', { class: classes, title: label, style: { '--letters': letters } }, [
     h('small', { title: `term ${entry.term}` }, entry.term),
     ...(committedEntry === null ? [] : [h('s', entryLabel(committedEntry)), ' ']),
     h('span', label),

@@ -1,7 +1,7 @@
 /** An interactive exercise embedded in a documentation page. */
-import { computed, defineComponent, h, shallowRef, type VNode } from 'vue'
+import { computed, defineComponent, h, shallowRef, type VNode, watch } from 'vue'
 import { upTo } from '../../scenario/Run.ts'
-import { fragmentOf, runAt } from '../Address.ts'
+import { runAt } from '../Address.ts'
 import {
   advanceToGoal,
   type ExerciseStart,
@@ -11,16 +11,19 @@ import {
   goals,
 } from '../Goal.ts'
 import { frameOf } from '../ClusterFrame.ts'
+import { linkOf } from '../Link.ts'
 import { type ChangeEntry, changeEntriesOf } from '../Majority.ts'
 import {
   seek,
-  isRewound,
+  hasLaterSteps,
   momentOf,
   momentIndexOf,
   type Player,
   playerOf,
   commentOf,
   narrationOf,
+  settledRunOf,
+  stopReasonOf,
 } from '../Player.ts'
 import { renderFrame } from './Cluster.ts'
 import { legend } from './Legend.ts'
@@ -36,7 +39,7 @@ import './goal.css'
 
 const loadExercise = async (goal: ExerciseGoal): Promise<ExerciseStart> => {
   const run = await runAt(goal.scenario, loadScenario)
-  if (run?._tag !== 'Right') throw new Error(run?.left ?? `unknown scenario ${goal.scenario}`)
+  if (run._tag === 'Left') throw new Error(run.left)
   return exerciseStart(goal, run.right)
 }
 
@@ -48,7 +51,8 @@ const statusLine = (outcome: string | null, advice: string | null, player: Playe
   const index = momentIndexOf(player)
   const prose = commentOf(player)
   // A scenario comment describes the steps that have not been played yet.
-  const prefix = isRewound(player) ? 'Press ▶ to continue: ' : 'Playing: '
+  const isRewound = !player.isPlaying && hasLaterSteps(player)
+  const prefix = isRewound ? 'Press ▶ to continue: ' : 'Playing: '
   const comment = prose !== '' && index < player.run.length - 1 ? `${prefix}${prose}` : prose
   // Drop the message details, which are available on the message itself.
   const narration = narrationOf(momentOf(player)).map((line) =>
@@ -59,7 +63,7 @@ const statusLine = (outcome: string | null, advice: string | null, player: Playe
       ? h('p', comment || (index === 0 ? HINT : narration.join('; ')))
       : h('p', { class: 'reached' }, `✓ ${outcome}`),
     // A scenario can continue after its first outcome.
-    outcome !== null && isRewound(player) && h('p', comment),
+    outcome !== null && isRewound && h('p', comment),
     advice !== null && h('p', { class: 'advice' }, advice),
   ])
 }
@@ -89,6 +93,14 @@ const changeProgress = (entries: readonly ChangeEntry[]): VNode | false =>
     ),
   ])
 
+/** Returns the link that opens the displayed step in the playground, after the hidden setup. */
+const playgroundLink = ({ before }: ExerciseStart, player: Player): string => {
+  const [start = player.run[0], ...others] = [...before, ...settledRunOf(player)]
+  const whole = seek(playerOf([start, ...others]), before.length + momentIndexOf(player))
+  const fragment = linkOf({ player: whole, tour: null, action: null, source: '' })
+  return `${pageUrl('learn/playground')}${fragment}`
+}
+
 /**
  * Loads the exercise for a page such as `learn/terms` and returns its component. Rejects if the page has none.
  */
@@ -109,6 +121,11 @@ export const goalView = async (name: string) => {
     const played = computed(() => upTo(run.value, index.value))
     const outcome = computed(() => goal.reached(played.value))
     const advice = computed(() => adviceOf(goal, played.value))
+    const href = shallowRef('')
+    const updateLink = (): void => {
+      href.value = playgroundLink(exercise.value, controls.current.value.player)
+    }
+    watch([run, index], updateLink, { immediate: true })
     const begin = (start: ExerciseStart): void => {
       exercise.value = start
       controls.select(null)
@@ -126,10 +143,9 @@ export const goalView = async (name: string) => {
     return () => {
       const { player, selected } = controls.current.value
       const { disabledRule } = momentOf(player).cluster
-      const [start = player.run[0], ...others] = [...exercise.value.before, ...player.run]
       const props = { ref: root, class: 'playground goal', 'aria-label': 'Exercise', onKeydown }
       return h('section', props, [
-        statusLine(outcome.value, advice.value, player),
+        statusLine(outcome.value, stopReasonOf(player) ?? advice.value, player),
         timeBar(player, false, controls.setPlayer),
         renderFrame({
           frame: frameOf(player),
@@ -147,11 +163,7 @@ export const goalView = async (name: string) => {
           disabledRule === null ? null : ruleSentence(disabledRule, true),
           name === 'learn/safety' ? picker : null,
           h('button', { class: 'secondary', onClick: startOver }, 'Start over'),
-          h(
-            'a',
-            { href: `${pageUrl('learn/playground')}#${fragmentOf([start, ...others])}` },
-            'Open this run in the playground',
-          ),
+          h('a', { href: href.value }, 'Open this run in the playground'),
         ]),
       ])
     }

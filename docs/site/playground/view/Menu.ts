@@ -4,13 +4,16 @@ import { showMessage } from '../../../../src/report/RaftValues.ts'
 import { type MenuItem, messageMenuItems, serverMenuItems } from '../MenuItem.ts'
 import { unusedCommand } from '../Client.ts'
 import { roleOf, showRole } from '../Display.ts'
-import { momentOf, momentIndexOf, type Player } from '../Player.ts'
-import { upTo } from '../../scenario/Run.ts'
-import type { Controls, Selectable } from './useControls.ts'
+import { momentOf, playedRunOf, type Player } from '../Player.ts'
+import { encodeValue } from '../../scenario/Command.ts'
+import { type Controls, errorIn, type Selectable } from './useControls.ts'
 import { wordForm } from './wordForm.ts'
 
+/** The default caption during playback. */
+export const TARGET_HINT = 'Click a server or a message to control it.'
+
 /** The default caption, displayed when there is nothing else to describe. */
-export const HINT = 'Press ▶ to run the cluster. Click a server or a message to control it.'
+export const HINT = `Press ▶ to run the cluster. ${TARGET_HINT}`
 
 const describeTarget = (player: Player, target: Selectable): string => {
   if (typeof target !== 'string')
@@ -25,9 +28,7 @@ const menuButton = (
   defaultValue: string,
 ): VNode => {
   if (needsValue && disabledReason === null)
-    return wordForm(name, defaultValue, (word) => {
-      execute(`${command} ${word}`)
-    })
+    return wordForm(name, defaultValue, (word) => execute(`${command} ${encodeValue(word)}`))
   const onClick = (): void => {
     if (disabledReason === null) execute(command)
     else
@@ -56,8 +57,9 @@ export const popoverDialog = (
   ])
 
 export const menu = (controls: Controls, target: Selectable): VNode => {
-  const { player, error } = controls.current.value
-  const run = upTo(player.run, momentIndexOf(player))
+  const { player } = controls.current.value
+  const error = errorIn('menu', controls.current.value)
+  const run = playedRunOf(player)
   const items =
     typeof target === 'string'
       ? serverMenuItems(run, target)

@@ -7,16 +7,25 @@ import {
   type Passage,
   explainedIndexOf,
   narrationOf,
+  playedRunOf,
+  stopReasonOf,
 } from '../Player.ts'
 import { type AttemptedAction, attemptedActions } from '../AttemptedAction.ts'
 import { isActionMoment } from '../Counterexample.ts'
+import { partitionHintOf } from '../PartitionGuide.ts'
 import { mainActionOf, type StepAction, stepActions } from '../StepActions.ts'
-import { HINT } from './Menu.ts'
+import { HINT, TARGET_HINT } from './Menu.ts'
 import type { InspectedAction } from './RuleView.ts'
+import { errorIn } from './useControls.ts'
 import type { PlaygroundModel, PlaygroundState } from './usePlayground.ts'
 
+const hint = (text: string): VNode => h('p', { class: 'hint' }, text)
+
 /** The tour has no rule panel, so the page can start without it. */
-const RuleView = defineAsyncComponent(async () => (await import('./RuleView.ts')).RuleView)
+const RuleView = defineAsyncComponent({
+  loader: async () => (await import('./RuleView.ts')).RuleView,
+  errorComponent: () => hint('The rule could not be loaded. Check your connection, and reload.'),
+})
 
 /** Labels a comment with its steps, because it can describe what only the last of them shows. */
 const passageParagraphs = ({ prose, from, to }: Passage): readonly VNode[] => {
@@ -27,18 +36,30 @@ const passageParagraphs = ({ prose, from, to }: Passage): readonly VNode[] => {
     .map((paragraph, k) => h('p', [k === 0 && from > 0 && h('b', label), paragraph]))
 }
 
-export const commentPanel = ({ player }: PlaygroundState): VNode => {
+const captionOf = (state: PlaygroundState): readonly VNode[] => {
+  const { player } = state
+  const error = errorIn('caption', state)
+  const problem = error === null ? stopReasonOf(player) : `Not available: ${error}.`
+  if (problem !== null) return [h('p', { class: 'error', role: 'alert' }, problem)]
   const passage = displayedPassageOf(player)
-  return h(
-    'div',
-    { class: 'prose' },
-    passage === null ? [h('p', HINT)] : [...passageParagraphs(passage)],
-  )
+  if (passage !== null) return passageParagraphs(passage)
+  const guidance = partitionHintOf(playedRunOf(player))
+  if (guidance !== null) return [h('p', { class: 'guidance', role: 'status' }, guidance)]
+  return [h('p', player.isPlaying ? TARGET_HINT : HINT)]
 }
 
+export const commentPanel = (state: PlaygroundState): VNode =>
+  h('div', { class: 'prose' }, [...captionOf(state)])
+
+/** Returns the command that a menu has rejected, which the rule panel explains instead of the step. */
+const explainedCommandOf = (state: PlaygroundState): string | null =>
+  errorIn('menu', state) === null ? null : state.rejectedCommand
+
 /** Returns the actions of the rejected command, if there is one, or else of the explained step. */
-const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly StepAction[] => {
-  if (rejectedCommand !== null) return attemptedActions(momentOf(player).cluster, rejectedCommand)
+const actionsOf = (state: PlaygroundState): readonly StepAction[] => {
+  const { player } = state
+  const rejected = explainedCommandOf(state)
+  if (rejected !== null) return attemptedActions(momentOf(player).cluster, rejected)
   const step = explainedIndexOf(player)
   const [before, after] = [player.run[step - 1], player.run[step]]
   return before && after ? stepActions(before, after) : []
@@ -50,10 +71,8 @@ const inspect = (tried: AttemptedAction): InspectedAction => {
   return { action, given, explain }
 }
 
-const hint = (text: string): VNode => h('p', { class: 'hint' }, text)
-
 const ruleSection = ({ state, setOpenAction }: PlaygroundModel): readonly (VNode | false)[] => {
-  const { player, openAction } = state.value
+  const { player, action: openAction } = state.value
   if (player.isPlaying) return [hint('Pause to see the rule that a server follows in a step.')]
   const actions = actionsOf(state.value)
   const shown = actions.find(({ action }) => action.action === openAction) ?? mainActionOf(actions)
@@ -71,6 +90,8 @@ const ruleSection = ({ state, setOpenAction }: PlaygroundModel): readonly (VNode
   const moment = momentOf(player)
   const hasBug = isActionMoment(moment) || moment.cluster.disabledRule !== null
   return [
+    explainedCommandOf(state.value) !== null &&
+      hint('This rule rejects the action that you chose:'),
     h('div', { class: 'rules' }, actions.map(button)),
     hasBug && hint('The servers in this run have a bug. The rule below is that of correct Raft.'),
     h(RuleView, { rule: inspect(shown) }),
@@ -78,18 +99,19 @@ const ruleSection = ({ state, setOpenAction }: PlaygroundModel): readonly (VNode
 }
 
 export const narrationPanel = (model: PlaygroundModel): VNode => {
-  const { player, error } = model.state.value
-  const step = error === null ? explainedIndexOf(player) : momentIndexOf(player)
-  const [first = 'Nothing changes in this step.', ...rest] =
-    error === null ? narrationOf(player.run[step] ?? momentOf(player)) : [error]
+  const { player } = model.state.value
+  const step = explainedIndexOf(player)
+  const [first = 'Nothing changes in this step.', ...rest] = narrationOf(
+    player.run[step] ?? momentOf(player),
+  )
   const title = step > momentIndexOf(player) ? 'Next: step' : 'Step'
   // The lessons quote the model checker, which calls the initial state "State 1".
   const state = isActionMoment(momentOf(player)) ? ` (leads to state ${step + 1})` : ''
   return h('section', { class: 'panel narration' }, [
     // A running cluster takes steps faster than a screen reader can announce them.
-    h('div', { 'aria-live': player.isFreeRunning ? 'off' : 'polite' }, [
+    h('div', { 'aria-live': player.isFreeRunning && player.isPlaying ? 'off' : 'polite' }, [
       h('h2', `${title} ${step}${state}`),
-      h('p', { class: { error } }, first),
+      h('p', first),
       h(
         'ul',
         rest.map((line) => h('li', line)),

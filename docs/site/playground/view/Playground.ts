@@ -1,16 +1,15 @@
 /** The playground page. It starts with a guided tour and then offers the full set of controls. */
-import { defineComponent, h, onMounted, type VNode } from 'vue'
+import { defineAsyncComponent, defineComponent, h, onMounted, type VNode } from 'vue'
 import type { ServerId } from '../../../../src/raft/Scalars.ts'
-import { chartOf } from '../Chart.ts'
 import { frameOf } from '../ClusterFrame.ts'
-import { seek, momentIndexOf, momentOf } from '../Player.ts'
-import { nextTask, type Tour } from '../Tour.ts'
-import { chartView } from './ChartView.ts'
+import { momentOf } from '../Player.ts'
+import { isWaiting, nextTask, type Tour } from '../Tour.ts'
 import { clientPanel } from './ClientPanel.ts'
 import { renderFrame } from './Cluster.ts'
 import { legend } from './Legend.ts'
 import { tourHeader, tourFooter } from './TourView.ts'
 import { propertyList } from './PropertyList.ts'
+import { noticeView } from './NoticeView.ts'
 import { menu } from './Menu.ts'
 import { commentPanel, narrationPanel } from './Narration.ts'
 import { timeBar } from './TimeBar.ts'
@@ -24,27 +23,17 @@ import './freePlay.css'
  * Returns the button for the tour's next task if it belongs above server `id`, and null otherwise.
  */
 const tourButtonAt = ({ state, continueTour }: PlaygroundModel, id: ServerId): VNode | null => {
-  const { tour, player } = state.value
-  const task = tour === null ? undefined : nextTask(tour)
-  if (task?.server !== id || task.word !== undefined || player.isPlaying) return null
+  const { tour } = state.value
+  const task = tour !== null && isWaiting(tour) ? nextTask(tour) : undefined
+  if (task?.server !== id || task.word !== undefined) return null
   const onClick = (): void => {
     continueTour()
   }
   return h('button', { class: 'primary', onClick }, task.buttonLabel)
 }
 
-const chart = ({ state, setPlayer }: PlaygroundModel): VNode => {
-  const { player } = state.value
-  const go = (to: number): void => {
-    setPlayer(seek(player, to))
-  }
-  return chartView(chartOf(player), {
-    unit: 'step',
-    index: momentIndexOf(player),
-    last: player.run.length - 1,
-    go,
-  })
-}
+/** The tour has no history, so the page can start without it. */
+const HistoryView = defineAsyncComponent(async () => (await import('./HistoryView.ts')).HistoryView)
 
 /** Renders the cluster. The tour omits the servers' variables, which it does not explain. */
 const cluster = (model: PlaygroundModel): VNode => {
@@ -83,16 +72,25 @@ const freePlayPage = (model: PlaygroundModel): readonly VNode[] => {
         }),
       ]),
       clientPanel(model),
-      narrationPanel(model),
-      h('section', { class: 'panel' }, [
+      h('section', { class: 'panel safety' }, [
         h('h2', 'Safety'),
         propertyList(player),
         ruleControl(model),
       ]),
-      h('section', { class: 'history' }, [h('h2', 'History'), chart(model)]),
+      narrationPanel(model),
+      h('section', { class: 'history' }, [
+        h('h2', 'History'),
+        h(HistoryView, { player, setPlayer: model.setPlayer }),
+      ]),
     ]),
     footer(model),
   ]
+}
+
+const pageOf = (model: PlaygroundModel): readonly VNode[] => {
+  const { tour, hasRun } = model.state.value
+  if (!hasRun) return [h('h1', { class: 'visually-hidden' }, 'Playground')]
+  return tour === null ? freePlayPage(model) : tourPage(tour, model)
 }
 
 /** Returns the control for the tour's next task. Focusing a text input opens a phone's keyboard. */
@@ -112,9 +110,11 @@ export const playground = defineComponent(() => {
     if (key === 'Escape') model.select(null)
   }
   return () => {
-    const { tour } = model.state.value
-    return h('main', { ref: root, class: ['playground', { free: tour === null }], onKeydown }, [
-      ...(tour === null ? freePlayPage(model) : tourPage(tour, model)),
+    const { tour, hasRun } = model.state.value
+    const free = hasRun && tour === null
+    return h('main', { ref: root, class: ['playground', { free }], onKeydown }, [
+      noticeView(model),
+      ...pageOf(model),
     ])
   }
 })

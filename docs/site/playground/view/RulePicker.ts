@@ -20,7 +20,7 @@ export const rulePicker = (prompt: string, disable: (name: StrikableRuleName) =>
   }
   return h('form', { class: 'rule-picker', onSubmit }, [
     h('select', { name: 'rule', required: true, 'aria-label': prompt }, [
-      h('option', { value: '' }, `${prompt}…`),
+      h('option', { value: '' }, 'Safety rule…'),
       ...Object.entries(strikableRules).map(([name, { prefix, condition }]) =>
         h('option', { value: name }, `${prefix} ${condition}`),
       ),

@@ -1,16 +1,5 @@
-/** Lazy loaders for the scenarios in `traces/scenarios` and for the counterexamples, keyed by file path. */
-const files = import.meta.glob<string>(
-  ['../../../../traces/scenarios/*/*.scenario', '../../counterexamples/*.ndjson'],
-  {
-    query: '?raw',
-    import: 'default',
-  },
-)
+import type { ScenarioLoader } from '../Address.ts'
 
-const nameOf = (file: string): string =>
-  file.replace(/^.*\/traces\/scenarios\/|\.\w+$/g, '').replace(/^.*\/counterexamples/, 'break')
-
-const loaders = new Map(Object.entries(files).map(([file, load]) => [nameOf(file), load]))
-
-export const loadScenario = async (name: string): Promise<string | undefined> =>
-  loaders.get(name)?.()
+/** Loads the list of files on demand too, because the tour and most links need none of them. */
+export const loadScenario: ScenarioLoader = async (name) =>
+  (await import('./ScenarioFiles.ts')).loaders.get(name)?.()

@@ -7,20 +7,19 @@ import { pageUrl } from './pageUrl.ts'
 import { ruleSentence, rulePicker } from './RulePicker.ts'
 import type { PlaygroundModel } from './usePlayground.ts'
 
-const scenarioPicker = (source: string): VNode => {
+const scenarioPicker = ({ state, follow }: PlaygroundModel): VNode => {
+  const { source } = state.value
   const onChange = ({ target }: Event): void => {
-    location.hash = (target as HTMLSelectElement).value
+    follow(`#${(target as HTMLSelectElement).value}`)
   }
   const isListed = Object.values(SCENARIO_MENU).some((titles) => source in titles)
-  return h('select', { 'aria-label': 'Scenarios', onChange }, [
-    h('option', { value: '', selected: !isListed, disabled: true }, 'Scenarios…'),
+  return h('select', { 'aria-label': 'Scenarios', value: isListed ? source : '', onChange }, [
+    h('option', { value: '', disabled: true }, 'Scenarios…'),
     ...Object.entries(SCENARIO_MENU).map(([label, titles]) =>
       h(
         'optgroup',
         { label },
-        Object.entries(titles).map(([value, title]) =>
-          h('option', { value, selected: value === source }, title),
-        ),
+        Object.entries(titles).map(([value, title]) => h('option', { value }, title)),
       ),
     ),
   ])
@@ -29,11 +28,12 @@ const scenarioPicker = (source: string): VNode => {
 export const button = (text: string, onClick: () => void): VNode =>
   h('button', { class: 'secondary', onClick }, text)
 
-export const toolbar = ({ state, executeAndRun, reset }: PlaygroundModel): VNode => {
+export const toolbar = (model: PlaygroundModel): VNode => {
+  const { state, executeAndRun, reset } = model
   const { cluster } = momentOf(state.value.player)
   const isPartitioned = cluster.partition.length > 0
   return h('div', { class: 'toolbar' }, [
-    scenarioPicker(state.value.source),
+    scenarioPicker(model),
     button(isPartitioned ? 'Heal' : 'Partition', () => {
       executeAndRun(isPartitioned ? 'heal' : minorityPartition(cluster))
     }),
@@ -51,12 +51,14 @@ export const ruleControl = ({ state, execute }: PlaygroundModel): VNode => {
     : ruleSentence(disabledRule, true)
 }
 
-export const footer = ({ restartTour }: PlaygroundModel): VNode =>
+export const footer = ({ follow }: PlaygroundModel): VNode =>
   h('footer', [
     h('p', [
-      'The URL records this run up to your last action, so you can share it. For guided exercises, start with ',
+      'The URL records this run and the step on screen, so you can share it. For guided exercises, start with ',
       h('a', { href: pageUrl('learn/terms') }, 'Terms'),
       '.',
     ]),
-    button('Restart the tour', restartTour),
+    button('Restart the tour', () => {
+      follow('')
+    }),
   ])

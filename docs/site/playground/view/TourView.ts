@@ -2,7 +2,7 @@
 import { h, type VNode } from 'vue'
 import { strikableRules } from '../../scenario/StrikableRule.ts'
 import { momentOf } from '../Player.ts'
-import { nextTask, captionsOf, TOUR_RULE, type Tour } from '../Tour.ts'
+import { isWaiting, nextTask, captionsOf, TOUR_RULE, type Tour } from '../Tour.ts'
 import { pageUrl } from './pageUrl.ts'
 import { ruleSentence } from './RulePicker.ts'
 import { button } from './Tools.ts'
@@ -22,9 +22,13 @@ const tourEnding = ({ reset }: PlaygroundModel): VNode =>
 const control = (tour: Tour, model: PlaygroundModel): VNode | null => {
   const task = nextTask(tour)
   const { continueTour } = model
-  if (tour.player.isPlaying) return null
+  if (!isWaiting(tour)) return null
   if (task === undefined) return tourEnding(model)
-  if (task.word !== undefined) return wordForm(task.buttonLabel, task.word, continueTour)
+  const write = (word: string): boolean => {
+    continueTour(word)
+    return true
+  }
+  if (task.word !== undefined) return wordForm(task.buttonLabel, task.word, write)
   if (task.server !== null) return null
   const onClick = (): void => {
     continueTour()

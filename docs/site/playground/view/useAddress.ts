@@ -1,34 +1,73 @@
-/** Keeps the current run in the URL fragment, so that links and the Back button work. */
-import type { Either } from 'fp-ts/lib/Either.js'
+/** Keeps the URL fragment and the page in step, so that links, Back and Forward work. */
+import { useRouter } from 'vitepress'
 import { onBeforeUnmount, onMounted } from 'vue'
-import type { ScenarioRun } from '../../scenario/Run.ts'
-import { fragmentOf, runAt } from '../Address.ts'
-import { loadScenario } from './Scenarios.ts'
 
-/**
- * Calls `open` with the run in the URL, on mount if there is a fragment and whenever the user
- * navigates to another fragment. The argument is null if the fragment does not describe a run.
- */
-export const useAddress = (open: (run: Either<string, ScenarioRun> | null) => void): void => {
+/** Browsers limit history updates, Safari to 100 in 10 seconds. Playback steps are slower than this. */
+const WRITE_INTERVAL_MS = 110
+
+export interface AddressBar {
+  /** Adds a history entry with a fragment, which is '' or starts with `#`. */
+  readonly push: (fragment: string) => void
+  readonly replace: (fragment: string) => void
+  /** Works like `replace`, but may wait, so that it can follow a slider. */
+  readonly replaceSoon: (fragment: string) => void
+}
+
+const currentPage = (): string => location.pathname.replace(/\.html$/, '')
+
+/** Calls `open` with the fragment on mount, and whenever the user navigates to another one. */
+export const useAddress = (open: (fragment: string) => void): AddressBar => {
+  const router = useRouter()
+  const page = currentPage()
+  let shown: string | null = null
+  let timer = 0
+  let writtenAtMs = -Infinity
+  const write = (method: 'pushState' | 'replaceState', fragment: string): void => {
+    clearTimeout(timer)
+    // The URL already names the next page while that page loads.
+    if (currentPage() !== page) return
+    // VitePress ignores a return from another page to an entry whose state is null.
+    history[method]({}, '', `${location.pathname}${location.search}${fragment}`)
+    shown = location.hash
+    writtenAtMs = performance.now()
+  }
   const read = (): void => {
-    void runAt(location.hash, loadScenario).then(open)
+    if (currentPage() !== page || location.hash === shown) return
+    const before = shown
+    // A link to an element of the page, such as "Skip to content", does not replace the run.
+    const isAnchor = document.getElementById(location.hash.slice(1)) !== null
+    if (isAnchor) write('replaceState', before ?? '')
+    else if (history.state === null) write('replaceState', location.hash)
+    clearTimeout(timer)
+    shown = location.hash
+    if (shown !== before) open(shown)
   }
   onMounted(() => {
     addEventListener('hashchange', read)
-    if (location.hash !== '') read()
+    // There is no `hashchange` event between `playground#...` and `playground.html`.
+    router.onAfterRouteChange = read
+    read()
   })
   onBeforeUnmount(() => {
+    clearTimeout(timer)
     removeEventListener('hashchange', read)
+    delete router.onAfterRouteChange
   })
-}
-
-/** Writes a run to the URL. If `isFork` is true, the Back button returns to the previous run. */
-export const writeAddress = (run: ScenarioRun, isFork: boolean): void => {
-  const to = `#${fragmentOf(run)}`
-  if (isFork) history.pushState(null, '', to)
-  else history.replaceState(history.state, '', to)
-}
-
-export const clearAddress = (): void => {
-  history.pushState(null, '', location.pathname)
+  const replace = (fragment: string): void => {
+    // The user may have gone back, with the event still to come.
+    if (location.hash === shown) write('replaceState', fragment)
+  }
+  return {
+    push: (fragment) => {
+      write('pushState', fragment)
+    },
+    replace,
+    replaceSoon: (fragment) => {
+      clearTimeout(timer)
+      if (fragment === shown) return
+      const waitMs = writtenAtMs + WRITE_INTERVAL_MS - performance.now()
+      if (waitMs > 0) timer = window.setTimeout(replace, waitMs, fragment)
+      else replace(fragment)
+    },
+  }
 }

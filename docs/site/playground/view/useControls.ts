@@ -11,10 +11,19 @@ export type Selectable = ServerId | Flight
 export interface ControlState {
   readonly player: Player
   readonly selected: Selectable | null
-  /** The error message to display for a rejected command or an invalid URL. */
+  /** The error message to display for a rejected command. */
   readonly error: string | null
   /** The command that caused `error`, if any. */
   readonly rejectedCommand: string | null
+}
+
+/** Returns the error if it belongs in a place, which is next to the control that caused it. */
+export const errorIn = (
+  place: 'menu' | 'client' | 'caption',
+  { selected, error, rejectedCommand }: ControlState,
+): string | null => {
+  const origin = rejectedCommand?.startsWith('client ') === true ? 'client' : 'caption'
+  return place === (selected === null ? origin : 'menu') ? error : null
 }
 
 export interface Controls {
@@ -22,18 +31,21 @@ export interface Controls {
   /** Replaces the player, for example to seek, pause, or load another run. Clears any error. */
   readonly setPlayer: (player: Player) => void
   readonly select: (target: Selectable | null) => void
-  /** Executes a scenario command, or displays an error if the command fails. */
-  readonly execute: (command: string) => void
-  /** Executes a scenario command at the displayed moment, and lets the cluster run by itself. */
-  readonly executeAndRun: (command: string) => void
-  readonly showError: (message: string, command: string | null) => void
+  /** Executes a scenario command at the displayed moment, or displays an error and returns false. */
+  readonly execute: (command: string) => boolean
+  /** Works like `execute`, and then lets the cluster run by itself. */
+  readonly executeAndRun: (command: string) => boolean
+  readonly showError: (message: string, command: string) => void
 }
 
 const CLEARED = { selected: null, error: null, rejectedCommand: null }
 
+const isMessage = (target: Selectable | null): boolean =>
+  target !== null && typeof target !== 'string'
+
 interface ControlOptions {
-  /** Receives the player before and after each successful command. */
-  readonly onExecuted?: (before: Player, after: Player) => void
+  /** Receives the player before each successful command, once the command has taken effect. */
+  readonly onExecuted?: (before: Player) => void
   /** Replaces `advance`, for example to pause at other moments. */
   readonly play?: typeof advance
 }
@@ -44,36 +56,44 @@ export const useControls = (
 ): Controls => {
   const current = shallowRef<ControlState>({ player: initial, ...CLEARED })
   const advanceBy = (ms: number): void => {
+    // A message would arrive before the user could choose from its menu.
+    if (isMessage(current.value.selected)) return
     current.value = { ...current.value, player: play(current.value.player, ms) }
   }
   const start = useClock(() => current.value.player, advanceBy)
   const setPlayer = (player: Player): void => {
-    current.value = { ...current.value, player, error: null, rejectedCommand: null }
+    const { selected } = current.value
+    current.value = { ...CLEARED, player, selected: isMessage(selected) ? null : selected }
     start()
   }
   const select = (selected: Selectable | null): void => {
     current.value = { ...current.value, ...CLEARED, selected }
   }
-  const showError = (error: string, rejectedCommand: string | null): void => {
+  const showError = (error: string, rejectedCommand: string): void => {
     current.value = { ...current.value, error, rejectedCommand }
   }
-  const executeFrom = (prepare: (player: Player) => Player) => (command: string) => {
+  const executeThen = (proceed: (player: Player) => Player) => (command: string) => {
     const { player } = current.value
-    const next = executeCommands(prepare(player), command)
+    const next = executeCommands(player, command)
     if (next._tag === 'Left') {
       showError(next.left, command)
-      return
+      return false
     }
     select(null)
-    onExecuted?.(player, next.right)
-    setPlayer(next.right)
+    setPlayer(proceed(next.right))
+    onExecuted?.(player)
+    return true
   }
   return {
     current,
     setPlayer,
     select,
     showError,
-    execute: executeFrom((player) => player),
-    executeAndRun: executeFrom(runFreely),
+    execute: executeThen((player) => player),
+    executeAndRun: (command) => {
+      // No menu offers this, so an open one must not receive the error.
+      select(null)
+      return executeThen(runFreely)(command)
+    },
   }
 }

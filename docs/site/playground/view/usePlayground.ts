@@ -1,25 +1,32 @@
 /** The playground page's state and handlers, including the guided tour and URL synchronization. */
-import { type ComputedRef, computed, nextTick, shallowRef } from 'vue'
-import { linkedStepOf } from '../Address.ts'
-import { isRewound, playerOf, resume, seek } from '../Player.ts'
-import { healthyCluster, performNextTask, newTour, type Tour } from '../Tour.ts'
-import { clearAddress, useAddress, writeAddress } from './useAddress.ts'
+import { type ComputedRef, computed, nextTick, shallowRef, watch } from 'vue'
+import { firstView, type LinkedView, linkOf, type OpenedLink, openLink } from '../Link.ts'
+import { damagedLink, leftTour, missedStep, NOT_LOADED, type Notice } from '../Notice.ts'
+import { hasLaterSteps, momentIndexOf, pause, seek } from '../Player.ts'
+import { healthyCluster, performByCommand, performNextTask, type Tour } from '../Tour.ts'
+import { loadScenario } from './Scenarios.ts'
+import { useAddress } from './useAddress.ts'
 import { type Controls, type ControlState, useControls } from './useControls.ts'
 
-export interface PlaygroundState extends ControlState {
-  /** Null once the user has left the guided tour. */
+/** The state that the playground has in addition to that of an exercise. */
+interface PageState extends Omit<OpenedLink, 'warning'> {
+  readonly notice: Notice | null
+  /** False while the first link loads, and after a link that opens no run. */
+  readonly hasRun: boolean
+  /** False until the user acts, so that a link stays as it was opened. */
+  readonly isRecording: boolean
+}
+
+export interface PlaygroundState extends ControlState, PageState {
   readonly tour: Tour | null
-  /** The name of the action to expand whenever the current step includes that action. */
-  readonly openAction: string | null
-  /** The fragment from which the run was loaded, or '' once the user has changed the run. */
-  readonly source: string
 }
 
 export interface PlaygroundModel extends Controls {
   readonly state: ComputedRef<PlaygroundState>
-  readonly setOpenAction: (openAction: string) => void
+  readonly setOpenAction: (action: string) => void
   readonly continueTour: (word?: string) => void
-  readonly restartTour: () => void
+  /** Opens a link's fragment as a new history entry. The fragment '' starts the tour. */
+  readonly follow: (fragment: string) => void
   /** Starts free play with a healthy cluster. */
   readonly reset: () => void
 }
@@ -27,74 +34,128 @@ export interface PlaygroundModel extends Controls {
 /** Scrolls to the rule panel if it is below the cluster, as it is in a narrow window. */
 const revealRulePanel = (): void => {
   const panel = document.querySelector('.narration')
-  if (panel !== null && panel.getBoundingClientRect().top > innerHeight / 2) panel.scrollIntoView()
+  if (panel !== null && panel.getBoundingClientRect().top > innerHeight * 0.6)
+    panel.scrollIntoView()
 }
 
-export const usePlayground = (): PlaygroundModel => {
-  const first = newTour()
-  const tour = shallowRef<Tour | null>(first)
-  const openAction = shallowRef<string | null>(null)
-  const source = shallowRef('')
-  const controls = useControls(first.player, {
-    onExecuted: (before, { run }) => {
-      tour.value = null
-      source.value = ''
-      writeAddress(run, isRewound(before))
+/** The page's state, and the primitives that change it. */
+interface PageStore {
+  readonly controls: Controls
+  readonly state: ComputedRef<PlaygroundState>
+  readonly update: (changes: Partial<PageState>) => void
+  /** Replaces the run, and clears everything that belonged to the previous one. */
+  readonly show: (view: LinkedView) => void
+}
+
+const usePageStore = (onExecuted: (before: PlaygroundState) => void): PageStore => {
+  const hasRun = location.hash === ''
+  const page = shallowRef<PageState>({ ...firstView(), notice: null, hasRun, isRecording: false })
+  const controls = useControls(page.value.player, {
+    onExecuted: (player) => {
+      onExecuted({ ...state.value, player })
     },
   })
   const state = computed((): PlaygroundState => {
     const { player } = controls.current.value
+    const { tour, source, player: loaded } = page.value
     return {
+      ...page.value,
       ...controls.current.value,
-      tour: tour.value && { ...tour.value, player },
-      openAction: openAction.value,
-      source: source.value,
+      tour: tour && { ...tour, player },
+      source: player.run === loaded.run ? source : '',
     }
   })
-  const showTour = (next: Tour): void => {
-    tour.value = next
-    controls.select(null)
-    controls.setPlayer(next.player)
+  const update = (changes: Partial<PageState>): void => {
+    page.value = { ...page.value, ...changes }
   }
+  const show = (view: LinkedView): void => {
+    update({ ...view, notice: null, hasRun: true })
+    controls.select(null)
+    controls.setPlayer(view.player)
+  }
+  return { controls, state, update, show }
+}
 
-  useAddress((run) => {
-    if (run === null) {
-      showTour(newTour())
+/**
+ * Returns a function that opens a fragment. If the fragment is not yet in the URL, `commit` puts it
+ * there once it has loaded, and a failure leaves the current run on the page.
+ */
+const linkOpener = ({ controls, state, update, show }: PageStore) => {
+  let latest = 0
+  return async (fragment: string, commit?: (fragment: string) => void): Promise<void> => {
+    const request = ++latest
+    if (commit === undefined) update({ isRecording: false })
+    const opened = await openLink(fragment, loadScenario).catch(() => null)
+    // A slow download must not replace the run of a later link.
+    if (request !== latest) return
+    if (opened?._tag !== 'Right') {
+      const notice = opened === null ? NOT_LOADED : damagedLink(opened.left)
+      controls.setPlayer(pause(state.value.player))
+      update({ notice, hasRun: commit !== undefined })
       return
     }
-    tour.value = null
-    const linked = linkedStepOf(location.hash)
-    source.value = location.hash.slice(1, linked === null ? undefined : location.hash.indexOf('@'))
-    controls.select(null)
-    if (run._tag === 'Left') controls.showError(run.left, null)
-    else if (linked === null) controls.setPlayer(resume(playerOf(run.right)))
-    else {
-      controls.setPlayer(seek(playerOf(run.right), linked.index))
-      openAction.value = linked.action
-      void nextTick(revealRulePanel)
-    }
+    const { warning, action } = opened.right
+    commit?.(fragment)
+    show(opened.right)
+    update({ isRecording: false, notice: warning === null ? null : missedStep(warning) })
+    if (warning === null && action !== null) await nextTick(revealRulePanel)
+  }
+}
+
+export const usePlayground = (): PlaygroundModel => {
+  const store = usePageStore((before) => {
+    const { tour, player } = before
+    const notice =
+      tour && leftTour(linkOf({ ...before, player: seek(player, player.run.length - 1) }))
+    store.update({ tour: null, notice })
+    record(tour !== null || hasLaterSteps(player) ? address.push : address.replace)
   })
+  const { controls, state, update, show } = store
+  const open = linkOpener(store)
+  const address = useAddress((fragment) => void open(fragment))
+  const record = (write: (fragment: string) => void): void => {
+    update({ isRecording: true })
+    write(linkOf(state.value))
+  }
+  // The state changes with each animation frame, but the link only with one of these.
+  const linked: readonly (() => unknown)[] = [
+    () => state.value.player.run,
+    () => momentIndexOf(state.value.player),
+    () => state.value.player.isPlaying,
+    () => state.value.action,
+    () => state.value.isRecording,
+  ]
+  watch(linked, () => {
+    if (state.value.isRecording) address.replaceSoon(linkOf(state.value))
+  })
+  const showTour = (tour: Tour): void => {
+    show({ player: tour.player, tour, action: null, source: '' })
+    record(address.replace)
+  }
 
   return {
     ...controls,
     state,
-    setOpenAction: (name) => {
-      openAction.value = name
+    setPlayer: (player) => {
+      controls.setPlayer(player)
+      update({ isRecording: true })
+    },
+    execute: (command) => {
+      const tour = state.value.tour && performByCommand(state.value.tour, command)
+      if (tour === null) return controls.execute(command)
+      showTour(tour)
+      return true
+    },
+    setOpenAction: (action) => {
+      update({ action, isRecording: true })
     },
     continueTour: (word) => {
       if (state.value.tour !== null) showTour(performNextTask(state.value.tour, word))
     },
-    restartTour: () => {
-      clearAddress()
-      showTour(newTour())
-    },
+    follow: (fragment) => void open(fragment, address.push),
     reset: () => {
-      const player = healthyCluster()
-      tour.value = null
-      source.value = ''
-      controls.select(null)
-      controls.setPlayer(player)
-      writeAddress(player.run, true)
+      show({ player: healthyCluster(), tour: null, action: null, source: '' })
+      record(address.push)
     },
   }
 }

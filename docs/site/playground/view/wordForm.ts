@@ -1,22 +1,36 @@
 import { h, type VNode } from 'vue'
-import { sanitizeWord } from '../Tour.ts'
 
-/** Renders a form that asks for a client command. Submits `fallback` if the input is empty. */
+const MAX_LENGTH = 40
+
+/**
+ * Renders a form that asks for a client command. Submits the text as typed, or `fallback` if the
+ * input is blank. Clears the input if `write` returns true.
+ */
 export const wordForm = (
   buttonLabel: string,
   fallback: string,
-  write: (word: string, fields: FormData) => void,
+  write: (word: string, fields: FormData) => boolean,
   ...otherFields: readonly VNode[]
 ): VNode => {
   const onSubmit = (event: Event): void => {
     event.preventDefault()
-    const fields = new FormData(event.target as HTMLFormElement)
-    const input = fields.get('word')
-    write(sanitizeWord(typeof input === 'string' ? input : '', fallback), fields)
+    const form = event.target as HTMLFormElement
+    const input = form.elements.namedItem('word') as HTMLInputElement
+    if (write(input.value.trim() === '' ? fallback : input.value, new FormData(form)))
+      input.value = ''
   }
-  const field = { name: 'word', placeholder: fallback, maxlength: 8, autocomplete: 'off' }
   return h('form', { onSubmit }, [
-    h('input', { ...field, 'aria-label': 'Command' }),
+    h('input', {
+      name: 'word',
+      placeholder: fallback,
+      // `maxlength` would cut off pasted text without a message.
+      pattern: `.{0,${MAX_LENGTH}}`,
+      title: `A command of up to ${MAX_LENGTH} characters`,
+      autocomplete: 'off',
+      autocapitalize: 'off',
+      spellcheck: false,
+      'aria-label': 'Command',
+    }),
     ...otherFields,
     h('button', { class: 'primary' }, buttonLabel),
   ])
