@@ -1,4 +1,5 @@
 /** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
+import { entriesOf, valueFor, withValue } from './ByServer.ts'
 import {
   assuming,
   check,
@@ -83,10 +84,10 @@ export const recordCountedReplica = (
   entries: LogPrefix,
 ): Witness | undefined => {
   const { term, index, at } = entries
-  const { acks } = termFacts(monitor, term)
-  if ((acks.get(follower.id)?.index ?? 0) >= index) return undefined
+  const facts = termFacts(monitor, term)
+  if ((valueFor(facts.acks, follower.id)?.index ?? 0) >= index) return undefined
   const assumed = allStepsRead(monitor, follower, term, false)
-  acks.set(follower.id, { index, at, checked: assumed !== undefined })
+  facts.acks = withValue(facts.acks, follower.id, { index, at, checked: assumed !== undefined })
   const witness = assumed && assuming(at, assumed)
   return witness && checkCounted(monitor, follower, { term, index, at: witness }) === true
     ? witness
@@ -96,7 +97,7 @@ export const recordCountedReplica = (
 /** Checks the replicas that `recordCountedReplica` postponed, after the last line. */
 export const checkCountedReplicas = (monitor: MonitorState): void => {
   for (const [term, { acks }] of monitor.terms)
-    for (const [id, { index, at, checked }] of acks) {
+    for (const [id, { index, at, checked }] of entriesOf(acks)) {
       const follower = monitor.servers.get(id)
       if (checked || follower === undefined) continue
       const assumed = allStepsRead(monitor, follower, term, true)
@@ -154,7 +155,7 @@ const checkLoss = (monitor: MonitorState, missing: MissingEntries): void => {
     ([term, { leader, countedVotes }]) =>
       leader !== undefined &&
       leader.id !== server &&
-      countedVotes.get(server) !== leader.id &&
+      valueFor(countedVotes, server) !== leader.id &&
       term > savedTerm &&
       commonPrefix(logs, acknowledged.term, term).least <= kept,
   )

@@ -1,4 +1,5 @@
 /** The safety rules for terms, votes and elections (§5.1, §5.2, §5.4.1). */
+import { valueFor, withValue } from './ByServer.ts'
 import { assuming, check, count, type FactAssumption, recordGap, type Witness } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import {
@@ -49,14 +50,14 @@ const knownEntry = (
 
 /** Returns the last entry that `candidate` had while it campaigned in `term`, if it is known. */
 const candidateLogEnd = (monitor: MonitorState, term: number, candidate: string) => {
-  const end = termFacts(monitor, term).candidateLogEnds.get(candidate)
+  const end = valueFor(termFacts(monitor, term).candidateLogEnds, candidate)
   return knownEntry(end?.index, end?.term, end?.at)
 }
 
 /** Checks that the winner of `term` did not overstate its log, and records that log. */
 const checkLogClaim = (monitor: MonitorState, term: number, winner: string): void => {
   const { claimedLogEnds, candidateLogEnds } = termFacts(monitor, term)
-  const claimed = claimedLogEnds.get(winner)
+  const claimed = valueFor(claimedLogEnds, winner)
   const actual = candidateLogEnd(monitor, term, winner)
   if (claimed !== undefined && actual !== undefined) {
     const holds = check(monitor.findings, 'CandidateLogClaim', !isBehind(actual, claimed), () => [
@@ -66,7 +67,7 @@ const checkLogClaim = (monitor: MonitorState, term: number, winner: string): voi
     ])
     if (holds === false) return
   }
-  const end = candidateLogEnds.get(winner) ?? claimed
+  const end = valueFor(candidateLogEnds, winner) ?? claimed
   if (end === undefined) return
   if (end.term !== undefined) recordEntry(monitor.logs, term, { ...end, term: end.term })
   recordOwnFrom(monitor.logs, { index: end.index + 1, term, at: end.at })
@@ -78,7 +79,7 @@ const checkLogClaim = (monitor: MonitorState, term: number, winner: string): voi
  */
 export const countUncomparedClaims = (monitor: MonitorState): void => {
   for (const [term, { leader, claimedLogEnds }] of monitor.terms) {
-    const claimed = leader && claimedLogEnds.get(leader.id)
+    const claimed = leader && valueFor(claimedLogEnds, leader.id)
     if (leader && claimed && candidateLogEnd(monitor, term, leader.id) === undefined)
       recordGap(monitor.findings, ['CandidateLogClaim'], 'candidateLog', claimed.at)
   }
@@ -91,15 +92,15 @@ export const recordLogClaim = (
   candidate: string,
   claimed: EntryFact,
 ): void => {
-  const { claimedLogEnds, leader } = termFacts(monitor, term)
-  const earlier = claimedLogEnds.get(candidate)
+  const facts = termFacts(monitor, term)
+  const earlier = valueFor(facts.claimedLogEnds, candidate)
   if (earlier !== undefined && !isBehind(earlier, claimed)) return
-  claimedLogEnds.set(candidate, claimed)
-  if (leader?.id === candidate) checkLogClaim(monitor, term, candidate)
+  facts.claimedLogEnds = withValue(facts.claimedLogEnds, candidate, claimed)
+  if (facts.leader?.id === candidate) checkLogClaim(monitor, term, candidate)
 }
 
 const hasVoted = ({ votes, extraVotes }: TermFacts, voter: string, candidate: string): boolean =>
-  votes.get(voter)?.candidate === candidate ||
+  valueFor(votes, voter)?.candidate === candidate ||
   extraVotes.some((vote) => vote.voter === voter && vote.candidate === candidate)
 
 /**
@@ -130,9 +131,9 @@ export const recordVote = (
 ): void => {
   const voter = server.id
   const facts = termFacts(monitor, vote.term)
-  const first = facts.votes.get(voter) ?? vote
+  const first = valueFor(facts.votes, voter) ?? vote
   if (first.candidate !== vote.candidate && confirmsLeader(monitor, step, server, vote)) return
-  facts.votes.set(voter, first)
+  facts.votes = withValue(facts.votes, voter, first)
   if (!hasVoted(facts, voter, vote.candidate))
     facts.extraVotes = [...facts.extraVotes, { voter, candidate: vote.candidate }]
   check(monitor.findings, 'SingleVote', first.candidate === vote.candidate, () => [
@@ -178,13 +179,13 @@ export const recordLeader = (monitor: MonitorState, leader: ServerFacts, fact: L
     configurations,
     exemption: mayWinAlone ? () => 'quorum' : undefined,
     mayHaveActed: (voter) =>
-      facts.votes.has(voter.id)
+      valueFor(facts.votes, voter.id) !== undefined
         ? hasVoted(facts, voter.id, id)
         : boundOf(voter.may.votedFor, term, id) > 0,
     // Without an order between the servers' lines, a vote may have been cast after the election.
     hasActed: (voter) =>
       hasVoted(facts, voter.id, id) &&
-      (monitor.order !== 'per-server' || facts.receivedVotes.has(voter.id)),
+      (monitor.order !== 'per-server' || valueFor(facts.receivedVotes, voter.id) !== undefined),
     leader: {
       id,
       logged,
@@ -245,7 +246,7 @@ const logEndOfCandidate = (monitor: MonitorState, step: MonitoredStep, vote: Vot
   const requested = isRequest ? knownEntry(lastLogIndex, lastLogTerm, step.at) : undefined
   if (requested !== undefined || monitor.order === 'per-server') return requested
   const end =
-    termFacts(monitor, vote.term).claimedLogEnds.get(vote.candidate) ??
+    valueFor(termFacts(monitor, vote.term).claimedLogEnds, vote.candidate) ??
     candidateLogEnd(monitor, vote.term, vote.candidate)
   return end && { ...end, at: assuming(end.at, ['causal']) }
 }
@@ -400,7 +401,8 @@ const recordCandidateLog = (monitor: MonitorState, step: MonitoredStep): void =>
   const owner = winsAtOnce ? step.ownerBefore : server.logOwner
   if (index === undefined || owner === undefined) return
   const end = { index, term: termAt(monitor.logs, owner, index), at }
-  termFacts(monitor, term).candidateLogEnds.set(server.id, end)
+  const facts = termFacts(monitor, term)
+  facts.candidateLogEnds = withValue(facts.candidateLogEnds, server.id, end)
 }
 
 /** Checks the term and the vote of a step, and records candidates and senders of AppendEntries. */

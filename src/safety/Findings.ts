@@ -19,8 +19,8 @@ export type FactAssumption =
 
 /** A trace line that is cited as evidence. */
 export interface Witness extends TraceLocation {
-  /** The parsed line. Absent for the header, and dropped for entries and digests to save memory. */
-  readonly content?: TraceLine | undefined
+  /** The parsed line. Absent for the header, and dropped for entries, digests and old terms to save memory. */
+  content?: TraceLine | undefined
   /** The header settings that must be true for the line to count as evidence. */
   readonly assumes?: readonly FactAssumption[]
 }

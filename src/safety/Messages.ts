@@ -1,4 +1,5 @@
 /** Records the facts that a message proves about its sender, whichever server logged it. */
+import { valueFor, withValue } from './ByServer.ts'
 import { recordCountedReplica, requireKept } from './Acknowledgments.ts'
 import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
 import { latestKnownTerm } from './LeaderCompleteness.ts'
@@ -160,8 +161,10 @@ const recordContents = (monitor: MonitorState, step: MonitoredStep, fact: Messag
   const wasCandidate = step.before.role === 'Candidate' && step.before.currentTerm === term
   // A vote that arrives during the candidacy was cast before the winner could send entries. If the
   // voter later restarts in an earlier term, that leader cannot excuse its lost entries.
-  if (wasCandidate && m === step.message && grantsVote(m))
-    termFacts(monitor, term).countedVotes.set(sender.id, step.server.id)
+  if (wasCandidate && m === step.message && grantsVote(m)) {
+    const facts = termFacts(monitor, term)
+    facts.countedVotes = withValue(facts.countedVotes, sender.id, step.server.id)
+  }
 }
 
 /** Returns false for an acknowledgment of committed entries that its sender may not have written, and so may lose. */
@@ -180,11 +183,12 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
     monitor.order = 'per-server'
     monitor.outOfOrderAt = at
   }
-  const { leader, receivedVotes, receivedAcks } = termFacts(monitor, term)
+  const facts = termFacts(monitor, term)
   // Only a granted vote gets here without an acknowledged index.
-  if (index === 0) receivedVotes.add(sender.id)
-  if (index === 0 || m.dest === undefined || leader?.id !== m.dest) return
-  if (index > (receivedAcks.get(sender.id) ?? 0)) receivedAcks.set(sender.id, index)
+  if (index === 0) facts.receivedVotes = withValue(facts.receivedVotes, sender.id, true)
+  if (index === 0 || m.dest === undefined || facts.leader?.id !== m.dest) return
+  if (index > (valueFor(facts.receivedAcks, sender.id) ?? 0))
+    facts.receivedAcks = withValue(facts.receivedAcks, sender.id, index)
   const confirmed = recordCountedReplica(monitor, sender, { term, index, at })
   const leaderTerm = Math.max(sender.maxLeaderTerm, sender.unsavedLeaderTerm)
   // The acknowledgment may be delayed. If a later leader has since reached the follower, or its

@@ -6,6 +6,7 @@
  * can confirm that a read is fresh as ReadIndex does: its leader has applied all committed entries,
  * and a quorum still follows it.
  */
+import { valueFor, withValue } from './ByServer.ts'
 import { assuming, check, count, relyOn, recordGap } from './Findings.ts'
 import { logOf } from './LeaderLogs.ts'
 import { isStaleRequest, type MonitoredStep } from './MonitoredStep.ts'
@@ -190,7 +191,11 @@ const trackRounds = (monitor: MonitorState, step: MonitoredStep): void => {
     if (type === 'AppendEntriesRequest') facts.roundSent = Math.max(facts.roundSent, readRound)
   const { type, term, source, readRound = 0 } = message ?? {}
   if (type === 'AppendEntriesResponse' && term === ledTerm && source !== undefined)
-    facts.roundsConfirmed.set(source, Math.max(facts.roundsConfirmed.get(source) ?? 0, readRound))
+    facts.roundsConfirmed = withValue(
+      facts.roundsConfirmed,
+      source,
+      Math.max(valueFor(facts.roundsConfirmed, source) ?? 0, readRound),
+    )
 }
 
 /** Marks a leader's reads as fresh once a quorum has acknowledged a later heartbeat or entry. */
@@ -202,8 +207,8 @@ const checkLeadership = (monitor: MonitorState, step: MonitoredStep, term: numbe
   const log = length === undefined ? undefined : { index: length, length }
   const follows = (peer: string): boolean =>
     peer === id ||
-    (roundsConfirmed.get(peer) ?? 0) > unconfirmedRead.round ||
-    (receivedAcks.get(peer) ?? 0) > unconfirmedRead.logLength
+    (valueFor(roundsConfirmed, peer) ?? 0) > unconfirmedRead.round ||
+    (valueFor(receivedAcks, peer) ?? 0) > unconfirmedRead.logLength
   if (possibleConfigurations(monitor, term, log, step)?.some((each) => isQuorum(each, follows)))
     facts.unconfirmedRead = undefined
 }

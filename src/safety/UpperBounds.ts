@@ -3,22 +3,16 @@
  * stored. A missing field can only raise a bound, so logging less never causes a false alarm.
  */
 
-interface TermBounds {
-  readonly term: number
-  /** The bound that applies to every peer. */
-  forAll: number
-  byPeer: Map<string, number> | undefined
-}
-
 export interface UpperBounds {
-  readonly byTerm: Map<number, TermBounds>
-  /** The bounds that were raised last. Most steps are in the same term as the previous one. */
-  recent: TermBounds | undefined
+  /** By term, the bounds that apply to every peer. A bound of 0 is not stored. */
+  readonly forAll: Map<number, number>
+  /** By peer and then by term. The opposite nesting would need a map for each term. */
+  readonly byPeer: Map<string, Map<number, number>>
   /** The ranges of terms in which the bound is infinite, in ascending order. */
   readonly unbounded: { from: number; to: number }[]
   /** The bound is infinite from this term on, because the server's latest steps show no term. */
   unboundedFrom: number
-  /** The highest term in `byTerm`. */
+  /** The highest term in which a bound was raised. */
   latestTerm: number
 }
 
@@ -29,15 +23,18 @@ export interface StepTerm {
 }
 
 export const createBounds = (): UpperBounds => ({
-  byTerm: new Map(),
-  recent: undefined,
+  forAll: new Map(),
+  byPeer: new Map(),
   unbounded: [],
   unboundedFrom: Infinity,
   latestTerm: 0,
 })
 
-const inTerm = ({ recent, byTerm }: UpperBounds, term: number): TermBounds | undefined =>
-  recent?.term === term ? recent : byTerm.get(term)
+const boundsFor = ({ byPeer }: UpperBounds, peer: string): Map<number, number> => {
+  let byTerm = byPeer.get(peer)
+  if (byTerm === undefined) byPeer.set(peer, (byTerm = new Map<number, number>()))
+  return byTerm
+}
 
 /** Raises the bound for `peer`, or for every peer if `peer` is unknown, to at least `value`. */
 export const raise = (
@@ -50,15 +47,9 @@ export const raise = (
     bounds.unboundedFrom = Math.min(bounds.unboundedFrom, minTerm)
     return
   }
-  let known = inTerm(bounds, term)
-  if (known === undefined) {
-    known = { term, forAll: 0, byPeer: undefined }
-    bounds.byTerm.set(term, known)
-    bounds.latestTerm = Math.max(bounds.latestTerm, term)
-  }
-  bounds.recent = known
-  if (peer === undefined) known.forAll = Math.max(known.forAll, value)
-  else if ((known.byPeer?.get(peer) ?? 0) < value) (known.byPeer ??= new Map()).set(peer, value)
+  bounds.latestTerm = Math.max(bounds.latestTerm, term)
+  const byTerm = peer === undefined ? bounds.forAll : boundsFor(bounds, peer)
+  if ((byTerm.get(term) ?? 0) < value) byTerm.set(term, value)
 }
 
 /** Makes the bound infinite in the terms `from` through `to`. */
@@ -79,8 +70,8 @@ export const boundOf = (bounds: UpperBounds, term: number, peer?: string): numbe
   if (term >= bounds.unboundedFrom) return Infinity
   const range = bounds.unbounded.findLast(({ from, to }) => from <= term || to < term)
   if (range !== undefined && range.to >= term) return Infinity
-  const known = inTerm(bounds, term)
-  return Math.max(known?.forAll ?? 0, peer === undefined ? 0 : (known?.byPeer?.get(peer) ?? 0))
+  const ofPeer = peer === undefined ? undefined : bounds.byPeer.get(peer)?.get(term)
+  return Math.max(bounds.forAll.get(term) ?? 0, ofPeer ?? 0)
 }
 
 /** The number of terms that `mayReachSince` scans before it assumes that the bound is reached. */

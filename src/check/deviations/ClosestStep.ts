@@ -141,7 +141,8 @@ const fitsSender = (checkerState: CheckerState, m: ObservedMessage): boolean => 
   const search = createLineSearch(context, { server: source }, 0)
   const record = context.terms.get(search.i, type === 'PreVoteRequest' ? term - 1 : term)
   if (record === undefined || record.unloggedSender !== undefined) return false
-  return [...statesOf(checkerState, source), record.asFollower].some(
+  const past = record.asFollower && context.stateOf(record.asFollower, search.i)
+  return [...statesOf(checkerState, source), past].some(
     (state) => state && trueMessage(stepFrom(search, rootNode(search, state)), m),
   )
 }

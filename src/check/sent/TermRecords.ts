@@ -9,7 +9,10 @@ import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
-/** The highest values that one server may have had, or may have sent, in one term. */
+/**
+ * The highest values that one server may have had, or may have sent, in one term. Past states are kept as views,
+ * because a state would keep an interned function for each of its variables.
+ */
 export interface TermRecord {
   readonly commitIndex: number
   readonly lastApplied: number
@@ -27,7 +30,7 @@ export interface TermRecord {
   /** The prevLogIndex of the last two requests, if the server has rejected them. */
   readonly rejections: readonly number[]
   /** The server's latest state after a line that does not log its sends, if there is such a line. */
-  readonly unloggedSender: State | undefined
+  readonly unloggedSender: ServerView | undefined
   /** The last log index after the server's latest line in the term. */
   readonly lastIndex: number
   /** The highest last log index after a line that does not log its sends. */
@@ -40,12 +43,12 @@ export interface TermRecord {
   readonly partialSnapshot: number
   /** The server's snapshots, oldest first. */
   readonly snapshots: readonly FunctionValue[]
-  /** The server's latest variables as the leader of the term, if it led the term. */
-  readonly asLeader: ServerView | undefined
+  /** True if the server led the term. */
+  readonly hasLed: boolean
   /** The server's latest state as a candidate in the term, if it was one. */
-  readonly asCandidate: State | undefined
+  readonly asCandidate: ServerView | undefined
   /** The server's latest state as a follower in the term, if it was one. */
-  readonly asFollower: State | undefined
+  readonly asFollower: ServerView | undefined
   /** True if the server has crashed since it was last a follower in the term. */
   readonly hasCrashed: boolean
   /** The last state before that crash in which the server may have sent messages without logging them. */
@@ -132,24 +135,31 @@ const EMPTY_RECORD: TermRecord = {
   preVoters: [],
   partialSnapshot: 0,
   snapshots: [],
-  asLeader: undefined,
+  hasLed: false,
   asCandidate: undefined,
   asFollower: undefined,
   hasCrashed: false,
   senderBeforeCrash: undefined,
 }
 
-const valuesIn = (record: TermRecord) => {
-  const { snapshots, unloggedSender, asCandidate, asFollower, senderBeforeCrash } = record
-  const states = [unloggedSender, asCandidate, asFollower, senderBeforeCrash]
-  return [...snapshots, ...states.flatMap((state) => state ?? [])]
+/** Most states share most of their values, so a list with duplicates would be many times as long. */
+const valuesIn = (servers: Iterable<ReadonlyMap<number, TermRecord>>): readonly Value[] => {
+  const values = new Set<Value>()
+  for (const records of servers)
+    for (const record of records.values()) {
+      const { snapshots, unloggedSender, asCandidate, asFollower, senderBeforeCrash } = record
+      const views = [unloggedSender, asCandidate, asFollower]
+      for (const each of [snapshots, senderBeforeCrash, ...views])
+        for (const value of Object.values<Value>(each ?? {})) values.add(value)
+    }
+  return [...values]
 }
 
-const latestUnloggedSender = (records: ReadonlyMap<number, TermRecord>): State | undefined =>
-  [...records.values()].findLast(({ unloggedSender }) => unloggedSender)?.unloggedSender
-
-const recordCrash = (undo: UndoLog, records: ReadonlyMap<number, TermRecord>): void => {
-  const sender = latestUnloggedSender(records)
+const recordCrash = (
+  undo: UndoLog,
+  records: ReadonlyMap<number, TermRecord>,
+  sender: State | undefined,
+): void => {
   for (const record of records.values()) {
     if (record.hasCrashed) continue
     undo.assign(record, 'hasCrashed', true)
@@ -157,12 +167,12 @@ const recordCrash = (undo: UndoLog, records: ReadonlyMap<number, TermRecord>): v
   }
 }
 
-const recordRole = (undo: UndoLog, record: TermRecord, { state, view }: ServerState): void => {
+const recordRole = (undo: UndoLog, record: TermRecord, view: ServerView): void => {
   const role = textOf(view.role)
-  if (role === 'Leader') undo.assign(record, 'asLeader', view)
-  if (role === 'Candidate') undo.assign(record, 'asCandidate', state)
+  if (role === 'Leader') undo.assign(record, 'hasLed', true)
+  if (role === 'Candidate') undo.assign(record, 'asCandidate', view)
   if (role !== 'Follower') return
-  undo.assign(record, 'asFollower', state)
+  undo.assign(record, 'asFollower', view)
   if (record.hasCrashed) undo.assign(record, 'hasCrashed', false)
 }
 
@@ -214,6 +224,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     servers.map((server) => [server, new Map()]),
   )
   const commits: ReadonlyMap<Value, number> = new Map()
+  const senders: ReadonlyMap<Value, State> = new Map()
   const of = (server: Value) => records.get(server) as ReadonlyMap<number, TermRecord>
   const recordOf = (server: Value, term: number): TermRecord => {
     const ofServer = of(server)
@@ -234,19 +245,19 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     get: (server, term) => records.get(server)?.get(term),
     of,
     highestCommit,
-    latestUnloggedSender: (server) => latestUnloggedSender(of(server)),
-    recordCrash: (server) => recordCrash(undo, of(server)),
-    recordState: (reached, omitsSends) => {
-      const { server, state, view } = reached
+    latestUnloggedSender: (server) => senders.get(server),
+    recordCrash: (server) => recordCrash(undo, of(server), senders.get(server)),
+    recordState: ({ server, state, view }, omitsSends) => {
       const record = recordOf(server, view.currentTerm)
       raise(record, 'commitIndex', view.commitIndex)
       raise(record, 'lastApplied', view.lastApplied)
       raise(record, 'readRound', view.readRound)
       raiseCommit(server, view.commitIndex)
       if (record.lastIndex !== lastIndex(view)) undo.assign(record, 'lastIndex', lastIndex(view))
-      if (omitsSends) undo.assign(record, 'unloggedSender', state)
+      if (omitsSends) undo.assign(record, 'unloggedSender', view)
+      if (omitsSends) undo.set(senders, server, state)
       if (omitsSends) raise(record, 'lastSendableIndex', lastIndex(view))
-      recordRole(undo, record, reached)
+      recordRole(undo, record, view)
       raise(record, 'partialSnapshot', partialSnapshotOf(view))
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
@@ -286,6 +297,6 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       raiseCommit(fieldOf(message, 'source'), leaderCommit ?? 0)
       raise(record, 'readRound', (field(message, 'readRound') ?? 0) as number)
     },
-    roots: () => [...records.values()].flatMap((each) => [...each.values()].flatMap(valuesIn)),
+    roots: () => [...valuesIn(records.values()), ...[...senders.values()].flat()],
   }
 }
