@@ -237,3 +237,13 @@ test('that run also passes if the write completes before the term changes', asyn
   })
   t.like(await checkTrace(trace), { verdict: 'passed' })
 })
+
+test('a snapshot that may exceed lastApplied is inconclusive if no line shows it', async (t) => {
+  const { code, stdout } = await checkText(
+    edited('snapshots/bug-hidden-commit-label', (lines) =>
+      lines.map((line) => ({ ...line, sent: undefined })),
+    ),
+  )
+  t.is(code, 3, stdout)
+  t.regex(stdout, /Next: log "sent"/)
+})

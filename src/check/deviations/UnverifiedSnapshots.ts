@@ -10,7 +10,9 @@ import { createWindow } from '../../safety/Window.ts'
 import { namesOf, type TraceHeader } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
 import { lastIncluded } from '../observed/ServerView.ts'
+import { sendsSnapshot } from '../principles/Deviations.ts'
 import type { SearchStop } from '../reasons/InconclusiveReasons.ts'
+import { receivedBy } from '../search/Received.ts'
 import { createOnDemandTracker } from './OnDemandSnapshots.ts'
 import type { SnapshotTransfer } from './SnapshotTransfers.ts'
 
@@ -44,10 +46,24 @@ const describeInstallation = ({ source, dest, index, line }: Installation): Sear
   remedy: `log "lastApplied" and "digest" on every server whenever they change, so that ${dest} and a server that applied the entries have a digest at the same index, ${index} or later. If the leader stored that snapshot, logging "snapshot" is enough`,
 })
 
+/** Returns true if a line hides the index of a snapshot whose sender may have committed more than it has applied. */
+const mayOverstateSnapshot = ({ line, nodes, benign }: CheckedLine): boolean =>
+  line.sent === undefined &&
+  namesOf(line).includes('InstallSnapshot') &&
+  benign.some(sendsSnapshot) &&
+  nodes.every(({ view }) => view.lastApplied < view.commitIndex)
+
+const describeUnseen = ({ line: { server }, number }: CheckedLine): SearchStop => ({
+  server,
+  line: number,
+  reason: `${server} sent a snapshot that it made on demand, and no line shows whether it covers only applied entries`,
+  remedy: 'log "sent" on each line',
+})
+
 export interface SnapshotVerifier {
   /** Takes each line in the order of checking. */
   readonly add: (checked: CheckedLine) => void
-  /** Returns the first installation that the lines so far do not verify, if there is one. */
+  /** Returns the first snapshot that the lines so far do not verify, if there is one. */
   readonly firstUnverified: () => SearchStop | undefined
 }
 
@@ -59,6 +75,8 @@ export const createSnapshotVerifier = ({
   if (!options.includes('Compaction')) return undefined
   const onDemand = createOnDemandTracker(initial)
   const installations: Installation[] = []
+  /** For each sender, its first such line since a line last showed one of its snapshots arrive. */
+  const unseen = new Map<string, SearchStop>()
   const origins = new Map<string, Origin>()
   const originOf = (server: string): Origin => origins.get(server) ?? 'log'
   /** The first digest at each index. Any later one must equal it, or the run violates a safety rule. */
@@ -88,6 +106,10 @@ export const createSnapshotVerifier = ({
   return {
     add: (checked) => {
       const { line, number, snapshots } = checked
+      if (mayOverstateSnapshot(checked) && !unseen.has(line.server))
+        unseen.set(line.server, describeUnseen(checked))
+      const { type, source = snapshots?.installed?.source } = receivedBy(line) ?? {}
+      if (type === 'InstallSnapshotRequest' && source !== undefined) unseen.delete(source)
       if (snapshots) onDemand.add(line.server, snapshots)
       if (snapshots?.installed) install(snapshots.installed, number)
       else if (losesSnapshot(checked)) origins.delete(line.server)
@@ -99,7 +121,7 @@ export const createSnapshotVerifier = ({
     },
     firstUnverified: () => {
       const first = installations.find((each) => rootOf(each) !== 'log')
-      return first && describeInstallation(first)
+      return first ? describeInstallation(first) : [...unseen.values()][0]
     },
   }
 }
