@@ -1,10 +1,11 @@
 /** Finds and opens the trace files that are named on the command line. */
 import { sep } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { pipeSource, type TraceSource } from '../check/runs/TraceSources.ts'
+import type { TraceSource } from '../check/runs/TraceSources.ts'
 import { decompressed } from '../trace/Gzip.ts'
 import { gunzip } from './Gzip.ts'
 import type { Io } from './io/Io.ts'
+import { pipeSource } from './io/Pipe.ts'
 import { expandPaths, tracesAt } from './TraceDirectories.ts'
 
 export const runsArgument =
@@ -35,7 +36,5 @@ export const sourceOf = async (io: Io, file: string): Promise<TraceSource> => {
   if (await io.isFile(file)) return fileSource(io, file)
   const stream = await io.openFile(file)
   if (E.isLeft(stream)) return { file, open: () => Promise.resolve(stream) }
-  const source = await pipeSource(file, stream.right)
-  // A pipe that is too long to buffer cannot be validated before it is read.
-  return source.peek === undefined ? decompressed(source, gunzip) : source
+  return decompressed(await pipeSource(file, stream.right), gunzip)
 }

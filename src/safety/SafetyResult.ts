@@ -109,6 +109,16 @@ const missingFields = ({ logged, commits }: MonitorState): string | undefined =>
     : undefined
 }
 
+/** Makes a result inconclusive for lack of `missing`, if that is given and the run has no violation. */
+export const withMissing = (result: SafetyResult, missing: string | undefined): SafetyResult =>
+  missing === undefined
+    ? result
+    : {
+        ...result,
+        safety: result.violations.length > 0 ? result.safety : 'inconclusive',
+        missing: result.missing ?? missing,
+      }
+
 /** Returns the result for the findings so far. */
 export const resultOf = (
   monitor: MonitorState,

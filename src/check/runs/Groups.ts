@@ -34,7 +34,7 @@ const byName = new Intl.Collator('en', { numeric: true }).compare
 
 /**
  * Returns the sorted names of the Raft groups in `files`, or a problem if there are too many or a
- * file is not valid text. Skips long pipes, and stops reading a file if its first events have no group.
+ * file is not valid text. Skips growing files, and stops reading a file if its first events have no group.
  */
 const groupsIn = async (
   files: readonly RunFile[],

@@ -7,9 +7,11 @@ import type { ActionName } from '../../raft/Actions.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
 import type { ConformanceResult } from '../ConformanceResult.ts'
+import { lastIndex } from '../observed/ServerView.ts'
+import { endsInterruptedStep } from '../search/InterruptedStep.ts'
 import { receivedBy } from '../search/Received.ts'
 import type { Obstacle } from './Obstacles.ts'
-import { OMISSIONS } from './OmittedFields.ts'
+import { type OmissionEvidence, OMISSIONS } from './OmittedFields.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import type { ServerHistory } from './ServerHistory.ts'
 
@@ -23,6 +25,11 @@ export interface FailingLine {
   readonly prefix: readonly TraceLine[]
   /** A summary of each server's lines through this one. */
   readonly histories: ReadonlyMap<string, ServerHistory>
+}
+
+interface RunFacts extends Pick<OmissionEvidence, 'claimsPossibleCommits'> {
+  /** True if the options were inferred because the header lists none. */
+  readonly isInferred: boolean
 }
 
 const mayRestart = (line: TraceLine): boolean =>
@@ -52,20 +59,22 @@ const BASIC_FIELDS = ['currentTerm', 'votedFor', 'role', 'lastLogIndex', 'lastLo
 const LOCAL_DEVIATIONS = [
   /\.(disabled-by-role|currentTerm-lower)$/,
   /^(Restart|Timeout)\.(currentTerm|votedFor)-/,
-  /^Timeout\.log-(longer|shorter)$/,
 ]
 
-/** Matches deviations that count as `LOCAL_DEVIATIONS` only on the sender's line. */
-const WRONG_VOTE_REQUEST = /^RequestVoteRequest\.lastLog/
+/** Matches deviations that count as `LOCAL_DEVIATIONS` only on a line that starts from the logged log. */
+const WRONG_LOG = /^Timeout\.log-(longer|shorter)$|^RequestVoteRequest\.lastLog/
 
 /**
  * Returns true if a deviation cannot be the consequence of a wrong guess on an earlier line, because the
  * server has logged the values that it depends on.
  */
-const isSelfEvident = ({ checked: { line }, names, histories }: FailingLine): boolean => {
+const isSelfEvident = ({ checked: { line, before }, names, histories }: FailingLine): boolean => {
   if (commitsBeyondLog(line)) return true
   const states = [histories.get(line.server)?.previous?.state, line.state]
-  const patterns = receivedBy(line) ? LOCAL_DEVIATIONS : [...LOCAL_DEVIATIONS, WRONG_VOTE_REQUEST]
+  // After a deviation, the search may lack entries that the server has logged, because no leader seems to have them.
+  const hasLoggedLog = before().some((view) => lastIndex(view) === states[0]?.lastLogIndex)
+  const patterns =
+    hasLoggedLog && !receivedBy(line) ? [...LOCAL_DEVIATIONS, WRONG_LOG] : LOCAL_DEVIATIONS
   return (
     namesOf(line).length > 0 &&
     states.every((state) => BASIC_FIELDS.every((field) => state?.[field] !== undefined)) &&
@@ -78,23 +87,30 @@ const showsWrongCommit = ({ checked, histories }: FailingLine): boolean =>
   histories.get(checked.line.server)?.previous?.state?.commitIndex !== undefined &&
   hasUnjustifiedCommitIndex(checked)
 
+/** Joins a Restart to the step that it interrupted, whose message determines the recovered log. */
+const wholeStepOf = ({ checked: { line }, histories }: FailingLine): TraceLine => {
+  const step = histories.get(line.server)?.previous
+  if (step?.interrupted !== true || endsInterruptedStep(step) || !endsInterruptedStep(line))
+    return line
+  return { ...step, ...(line.state && { state: line.state }) }
+}
+
 /**
  * Returns an obstacle if omitted fields could have caused every deviation of the first failing line, and the
  * later failures may be its consequences.
- *
- * @param isInferred true if the options were inferred because the header lists none
  */
 export const omissionAt = (
   failing: readonly FailingLine[],
   { coverage: { fields, actions }, deviations }: ConformanceResult,
   { header, files }: RunFiles,
-  isInferred: boolean,
+  { isInferred, claimsPossibleCommits }: RunFacts,
 ): Obstacle | undefined => {
   const [first] = failing
   if (first === undefined || failing.some(isSelfEvident) || failing.some(showsWrongCommit))
     return undefined
   const { checked, names, histories } = first
-  const { line, before } = checked
+  const { before } = checked
+  const line = wholeStepOf(first)
   const neverLogs = (field: string): boolean => !(field in fields)
   const takes = (action: ActionName): boolean => action in actions
   const guessesMembership =
@@ -117,6 +133,7 @@ export const omissionAt = (
     takes,
     guessesMembership,
     hasSpareServers: isInferred && initialVoters.length < servers.length,
+    claimsPossibleCommits,
     mayLackResponse,
     isMerged,
     benign: deviations.filter(({ kind }) => kind === 'benign').map(({ name }) => name),

@@ -9,8 +9,9 @@ import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
 import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
-import { isSafeDeviation, postponesChange } from '../principles/Deviations.ts'
+import { isSafeDeviation, postponesChange, sendsOtherEntries } from '../principles/Deviations.ts'
 import { receivedBy } from '../search/Received.ts'
+import { EXCESS_COMMIT } from './CommitClaims.ts'
 import type { ServerHistory } from './ServerHistory.ts'
 
 export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
@@ -26,6 +27,8 @@ export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
   readonly guessesMembership: boolean
   /** True if the header lists no options, but lists a server that is not an initial voter. */
   readonly hasSpareServers: boolean
+  /** False if a line claims an index that its server cannot ever have committed. */
+  readonly claimsPossibleCommits: boolean
   /** True if no other line deviates in the same way, and the server's own file need not show every response. */
   readonly mayLackResponse: boolean
   /** True if the lines come from per-server files. */
@@ -241,6 +244,15 @@ export const OMISSIONS: readonly Omission[] = [
     causes: [/^CompleteWrite\.disabled-by-stored$/],
   },
   {
+    // A crash after such a sync loses the rest of the write. The monitor reports a loss of acknowledged entries.
+    remedy: '"durableIndex" in "state"',
+    applies: (evidence) =>
+      evidence.neverLogs('state.durableIndex') &&
+      evidence.takes('CompleteWrite') &&
+      maySyncInParts(evidence),
+    causes: [/^Restart\.log-shorter$/],
+  },
+  {
     remedy: '"commitIndex" in "state"',
     applies: ({ line, neverLogs }) => neverLogs('state.commitIndex') && line.interrupted !== true,
     causes: [/\.(lastApplied-higher|configuration-different)$/, /^Restart\.role-Leader$/],
@@ -350,14 +362,30 @@ export const OMISSIONS: readonly Omission[] = [
     causes: [/^AppendEntriesRequest\.never-sent$/],
   },
   {
-    // No logged value shows how far the server has committed, or how much an earlier snapshot left. Without
-    // any state, the monitor could not report the damage of a premature snapshot, so that line is not excused.
+    // No logged value shows how far the server has committed, or how much an earlier snapshot left. The monitor
+    // reports the damage of a premature snapshot, provided that the line has a state.
     remedy: '"commitIndex" and "snapshot" in "state"',
     applies: ({ line, neverLogs }) =>
       namesOf(line).includes('TakeSnapshot') &&
       line.state !== undefined &&
       ['state.commitIndex', 'state.snapshot'].every(neverLogs),
     causes: [/^(TakeSnapshot|AdvanceCommitIndex)\.disabled$/],
+  },
+  {
+    remedy: '"commitIndex" in "state"',
+    applies: ({ neverLogs, claimsPossibleCommits }) =>
+      neverLogs('state.commitIndex') && claimsPossibleCommits,
+    causes: [EXCESS_COMMIT],
+  },
+  {
+    // A follower's line that needs a benign deviation waits, so its leader may match an earlier response instead.
+    remedy: '"matchIndex" in each AppendEntriesResponse',
+    applies: (evidence) =>
+      evidence.isMerged &&
+      evidence.benign.filter(isSafeDeviation).some(sendsOtherEntries) &&
+      ['message.matchIndex', 'sent.type'].every(evidence.neverLogs) &&
+      commitsOwnEntry(evidence),
+    causes: WRONG_LEADER_COMMIT,
   },
   {
     // A commit on receiving a response is not excused, because that is how a leader that miscounts looks.

@@ -8,12 +8,14 @@
  *
  * That line must show the send, or a follower that acknowledges before its write would look correct once the write
  * is moved up. A send that is only assumed counts if the header declares no order, and no violation depends on it.
+ * `EarlyLines.ts` decides the other cases.
  */
-import type { SafetyResult, SafetyViolation } from '../../safety/SafetyResult.ts'
+import type { SafetyResult } from '../../safety/SafetyResult.ts'
 import type { LineLocation, LineOrder } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
 import { isAccepted } from '../deviations/Acceptance.ts'
 import { LOG_MAY_END_EARLY } from '../merge/EndedLogs.ts'
+import { createEarlyLineTracker, type EarlyLine, reliesOnOrder } from './EarlyLines.ts'
 import { createMessageBalance } from './MessageBalance.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import type { FeedOptions } from './runCheckers.ts'
@@ -21,30 +23,6 @@ import type { RunSearch } from './SearchRun.ts'
 import { isGroupedByServer, splitByServer } from './SharedFile.ts'
 import { createShownSends, mayAwaitWrite } from './ShownSends.ts'
 import { scanLines } from './TraceSources.ts'
-
-export const LONG_PIPE =
-  'the lines of different servers are out of order, and the input is too long to reorder as a stream; save it to a file and check that file'
-
-export const reliesOnOrder = ({ assumptions }: SafetyViolation): boolean =>
-  assumptions.includes('causal') || assumptions.includes('real-time')
-
-/**
- * Makes the result of a reordered file inconclusive if a read was stale in the real-time order that its header
- * declares. One misplaced line disproves that declaration, but does not show that the read was fresh.
- */
-export const withUnsettledReads = (
-  result: SafetyResult,
-  inFileOrder: SafetyResult,
-): SafetyResult =>
-  inFileOrder.violations.some(
-    ({ rule, assumptions }) => rule === 'ReadFreshness' && assumptions.includes('real-time'),
-  )
-    ? {
-        ...result,
-        safety: result.violations.length > 0 ? result.safety : 'inconclusive',
-        missing: result.missing ?? 'the lines in real-time order, because a read may be stale',
-      }
-    : result
 
 type OnChecked = NonNullable<FeedOptions['onChecked']>
 
@@ -76,14 +54,14 @@ type Suspects = ReadonlyMap<number, string>
  * Merges the servers' lines until one of the suspects matches, and returns that line. Returns 'unknown' if the
  * merge stops at a limit before that.
  *
- * @param onAssumed if given, takes the suspects whose send no later line shows, and the merge goes on after them
+ * @param onAssumed if given, takes the suspects whose send no later line shows. The merge goes on if it returns false.
  */
 const trialMerge = async (
   run: RunFiles,
   suspects: Suspects,
   isTrouble: (checked: CheckedLine) => boolean,
   newSearch: SearchFactory,
-  onAssumed?: (checked: CheckedLine) => void,
+  onAssumed?: (checked: CheckedLine) => boolean,
 ): Promise<LineLocation | 'unknown' | undefined> => {
   let outcome: LineLocation | 'unknown' | undefined
   const remaining = new Set(suspects.keys())
@@ -96,8 +74,8 @@ const trialMerge = async (
     const [earliest = Infinity] = remaining
     const fails = isTrouble(checked)
     if (fails) failures++
-    else if (isSuspect && onAssumed !== undefined && !shown.follow(checked)) onAssumed(checked)
-    else if (isSuspect) outcome = { server: line.server, line: number }
+    else if (isSuspect && (onAssumed === undefined || shown.follow(checked) || onAssumed(checked)))
+      outcome = { server: line.server, line: number }
     shown.add(checked)
     if (stop !== undefined && stop.reason !== LOG_MAY_END_EARLY.reason) outcome = 'unknown'
     // A blocked merge blames one of the waiting lines and goes on. An earlier suspect may then match only
@@ -132,8 +110,15 @@ export interface OrderWatch {
   /** Returns a search that ignores its lines once they are known to be out of order. */
   readonly guard: (search: RunSearch) => RunSearch
   /** Returns a line that precedes a step on which it depends, if there is one. Call it after the last line. */
-  readonly conclude: (safety: SafetyResult) => Promise<LineLocation | undefined>
+  readonly conclude: (safety: SafetyResult) => Promise<EarlyLine | undefined>
 }
+
+const guarded = (search: RunSearch, isOpen: () => boolean): RunSearch => ({
+  ...search,
+  add: (line) => {
+    if (isOpen()) search.add(line)
+  },
+})
 
 export const watchOrder = (
   run: RunFiles,
@@ -145,20 +130,21 @@ export const watchOrder = (
   // The lines that did not pass since the last examination, and those among them whose message was not sent.
   const [troubled, unsent] = [new Map<number, string>(), new Map<number, string>()]
   const balance = createMessageBalance()
+  const early = createEarlyLineTracker(run.header)
   let hasPaused = false
   let isGrouped: boolean | undefined
   let found: LineLocation | undefined
   let assumed: LineLocation | undefined
 
-  const noteAssumed = ({ line, number }: CheckedLine): void => {
+  const noteAssumed = ({ line, number }: CheckedLine): boolean => {
     if (run.header.order === undefined && !mayAwaitWrite(run.header, line))
       assumed ??= { server: line.server, line: number }
+    return early.foresees(number)
   }
   const findEarlyLine = async (): Promise<LineLocation | undefined> => {
     const [[line, server] = []] = troubled
     if (line === undefined || server === undefined) return undefined
-    const isPipe = source.peek !== undefined && options.waitForMore === undefined
-    if (run.header.order === 'per-server' && !isPipe) return { server, line }
+    if (run.header.order === 'per-server') return { server, line }
     // In a grouped file, even a line that names no message may precede the step that caused it.
     isGrouped ??= await isGroupedByServer(source)
     const suspects = isGrouped ? troubled : unsent
@@ -177,7 +163,9 @@ export const watchOrder = (
   const note: OnChecked = (checked, isUnsent) => {
     // A duplicate also exceeds the count, so the count cannot disprove an order that the header declares.
     const exceedsSends = run.header.order === undefined && balance(checked.line)
-    if (!isTrouble(checked)) return
+    const fails = isTrouble(checked)
+    early.add(checked, fails)
+    if (!fails) return
     troubled.set(checked.number, checked.line.server)
     // The search stops at a message that may have been sent before the trace began.
     if (checked.stop !== undefined && run.header.inFlight === 'unknown') return
@@ -203,16 +191,14 @@ export const watchOrder = (
   return {
     note,
     pause,
-    guard: (search) => ({
-      ...search,
-      add: (line) => {
-        if (found === undefined) search.add(line)
-      },
-    }),
+    guard: (search) => guarded(search, () => found === undefined),
     conclude: async (safety) => {
       if (options.safetyOnly) await searchEvidence(safety)
       await examine()
-      return found ?? (safety.violations.some(reliesOnOrder) ? undefined : assumed)
+      const tried = found ?? (safety.violations.some(reliesOnOrder) ? undefined : assumed)
+      return (
+        tried ?? (isGrouped === true || options.waitForMore ? undefined : early.untried(safety))
+      )
     },
   }
 }

@@ -16,11 +16,13 @@ import {
   type LeadershipStep,
 } from '../../progress/Leadership.ts'
 import { explainLine, type LineExplanation } from '../LineExplanation.ts'
+import { checkInFileOrder } from '../merge/FileOrder.ts'
 import type { ServerLog } from '../merge/LogCursor.ts'
 import { checkLogs } from '../merge/Merge.ts'
 import { textOf } from '../observed/Records.ts'
 import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
+import { createCommitClaims } from './CommitClaims.ts'
 import type { FailingLine } from './Omissions.ts'
 import { extendHistory, type ServerHistory } from './ServerHistory.ts'
 import { addedFields, createLineCompleter } from './UnchangedVariables.ts'
@@ -41,6 +43,8 @@ export interface RunSearchOptions extends Partial<Pick<CheckLimits, 'perLine' | 
   readonly explain?: number
   /** The number of the last line to search. */
   readonly upTo?: number
+  /** Makes `merge` follow the line numbers instead of backtracking. The logs must be parts of one file. */
+  readonly followsFile?: boolean
   /** Is called between lines. If it returns a promise, the search waits, so that the event loop can run. */
   readonly pause?: () => Promise<void> | undefined
   /** Receives the result of each line, and a test of whether no sent message fits the one that it receives. */
@@ -70,6 +74,8 @@ export interface RunSearch {
   readonly result: () => {
     readonly conformance: ConformanceResult
     readonly failing: readonly FailingLine[]
+    /** See `CommitClaims`. */
+    readonly claimsPossibleCommits: boolean
   } & SearchDetails
 }
 
@@ -93,6 +99,18 @@ const isUnsent = (checker: Checker, { line, number, divergence, stop }: CheckedL
   stop?.line === number
     ? line.message !== undefined && checker.lookAhead(line).messages === 0
     : divergence?.reasons.some(({ _tag }) => _tag === 'NeverSent') === true
+
+const mergeOptionsOf = (
+  header: TraceHeader,
+  { strict }: RunSearchOptions,
+  waitForMore: (() => Promise<boolean>) | undefined,
+) => ({
+  accept: header.accept ?? [],
+  strict: strict === true,
+  // Growing files are read again until they have every line that precedes a logged receive.
+  mayEndEarly: header.complete?.includes('steps') || waitForMore ? [] : header.servers,
+  ...(waitForMore && { waitForMore }),
+})
 
 /**
  * Creates the search for one run.
@@ -122,12 +140,14 @@ export const createRunSearch = (
   const maxPrefix = collect.includes('prefix') ? MAX_PREFIX_LINES : MAX_RECHECKED_LINES
   const failing: FailingLine[] = []
   const histories = new Map<string, ServerHistory>()
+  const claims = createCommitClaims()
   let explanation: LineExplanation | undefined
   let showsViolation = false
   const onLine = (checked: CheckedLine): void => {
     const knownFailures = tally.failures().length
     const hadFailed = knownFailures > 0
     tally.add(checked)
+    claims.add(checked)
     options.onChecked?.(checked, () => isUnsent(checker, checked))
     leaders?.add(leadershipStepOf(checked))
     if (checked.number === explain) explanation = explainLine(checked)
@@ -159,15 +179,13 @@ export const createRunSearch = (
       if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(completed(line)))
     },
     merge: (logs, waitForMore, isCanceled) =>
-      checkLogs(checker, logs.map(forMerge), {
-        onLine,
-        accept: header.accept ?? [],
-        strict: options.strict === true,
-        // Growing files are read again until they have every line that precedes a logged receive.
-        mayEndEarly: header.complete?.includes('steps') || waitForMore ? [] : header.servers,
-        ...(waitForMore && { waitForMore }),
-        ...(isCanceled && { isCanceled }),
-      }),
+      options.followsFile
+        ? checkInFileOrder(checker, logs.map(forMerge), onLine, () => failing.length > 0)
+        : checkLogs(checker, logs.map(forMerge), {
+            onLine,
+            ...mergeOptionsOf(header, options, waitForMore),
+            ...(isCanceled && { isCanceled }),
+          }),
     result: () => ({
       conformance: tally.result(),
       messages: checker.messages(),
@@ -175,6 +193,7 @@ export const createRunSearch = (
       ...(leaders && { leadership: leaders.result() }),
       ...(collect.includes('prefix') && { prefix }),
       failing,
+      claimsPossibleCommits: claims.arePossible(),
       ...(explanation && { explanation }),
     }),
   }

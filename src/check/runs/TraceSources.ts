@@ -25,7 +25,7 @@ export interface TraceSource {
    * the iteration closes the input.
    */
   readonly open: () => Opened
-  /** Set if `open` can be called only once. `peek` yields the bytes that are available now. */
+  /** Set if the file is still growing. `peek` yields the bytes that are available now. */
   readonly peek?: () => Opened
   /** Replaces `open` if only some of the file's lines belong to the trace. */
   readonly readLines?: () => AsyncGenerator<Lines<NumberedText>, void>
@@ -53,36 +53,8 @@ export const textSource = (file: string, text: string): TraceSource => {
   return { file, open: () => Promise.resolve(E.right(inChunks(bytes))) }
 }
 
-/** A pipe up to this size is buffered completely, so it is checked exactly like a file. */
-const MAX_BUFFERED_BYTES = 32 << 20
-
-async function* replay(
-  chunks: readonly Uint8Array[],
-  rest?: AsyncIterator<Uint8Array>,
-): AsyncIterable<Uint8Array> {
-  try {
-    yield* chunks
-    if (rest !== undefined) yield* { [Symbol.asyncIterator]: () => rest }
-  } finally {
-    await rest?.return?.()
-  }
-}
-
-/** Returns a source for a stream that can be read only once. */
-export const pipeSource = async (
-  file: string,
-  bytes: AsyncIterable<Uint8Array>,
-): Promise<TraceSource> => {
-  const rest = bytes[Symbol.asyncIterator]()
-  const chunks: Uint8Array[] = []
-  const buffered = () => Promise.resolve(E.right(replay(chunks)))
-  for (let size = 0; size < MAX_BUFFERED_BYTES;) {
-    const next = await rest.next()
-    if (next.done === true) return { file, open: buffered }
-    chunks.push(next.value)
-    size += next.value.length
-  }
-  return { file, peek: buffered, open: () => Promise.resolve(E.right(replay(chunks, rest))) }
+export async function* replay(chunks: readonly Uint8Array[]): AsyncIterable<Uint8Array> {
+  for (const chunk of chunks) yield await Promise.resolve(chunk)
 }
 
 type Batches<Line> = AsyncIterable<Lines<Line>> | readonly Lines<Line>[]
@@ -132,7 +104,7 @@ export const openSource = async (
   return E.right({ ...opened.right, batches })
 }
 
-/** Returns all bytes of a source, or undefined if it exceeds `maxBytes` or can be read only once. */
+/** Returns all bytes of a source, or undefined if it exceeds `maxBytes` or is still growing. */
 const readIfShort = async (source: TraceSource, maxBytes: number) => {
   const bytes = source.peek === undefined ? await source.open() : undefined
   if (bytes === undefined || E.isLeft(bytes)) return undefined
@@ -170,7 +142,7 @@ export const decodeSources = async (
   return decoded
 }
 
-/** Returns a source that can be scanned before the check. For a long pipe, it has only a prefix. */
+/** Returns a source that can be scanned before the check. For a growing file, it has only a prefix. */
 export const forScanning = ({ peek, ...source }: TraceSource): TraceSource => ({
   ...source,
   open: peek ?? source.open,

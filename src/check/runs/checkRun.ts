@@ -10,7 +10,7 @@ import {
   type LoggedFields,
   noteFields,
 } from '../../safety/LoggedFields.ts'
-import type { SafetyResult } from '../../safety/SafetyResult.ts'
+import { type SafetyResult, withMissing } from '../../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
 import type { LineLocation, LineOrder, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
@@ -21,16 +21,11 @@ import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
 import { searchHeaderOf } from '../state/PendingReads.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
+import { type EarlyLine, reliesOnOrder, withUnsettledOrder } from './EarlyLines.ts'
+import { headerWithChanges, MEMBERSHIP_FIELDS } from './HiddenChanges.ts'
 import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
 import { missingLines, type Obstacle, type SkippedLine } from './Obstacles.ts'
-import {
-  LONG_PIPE,
-  type OrderWatch,
-  reliesOnOrder,
-  type SearchFactory,
-  watchOrder,
-  withUnsettledReads,
-} from './OutOfOrder.ts'
+import { type OrderWatch, type SearchFactory, watchOrder } from './OutOfOrder.ts'
 import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
 import { withRejectedChanges } from './RejectedChanges.ts'
 import { failingLinesOf } from './RepeatedHeaders.ts'
@@ -289,35 +284,65 @@ const hidesLeadership = async ({ header, files }: RunFiles, { collect }: RunOpti
   files[0].source.peek === undefined &&
   (await isGroupedByServer(files[0].source))
 
-const NO_STATE_AT_LINE =
-  'the lines of different servers are out of order, so a line number does not identify a state of the cluster; omit --line'
+const noStateAtLine = ({ files }: RunFiles, early: EarlyLine | undefined): InputProblem => ({
+  file: files[0].source.file,
+  ...(early && { line: early.line }),
+  message:
+    'the lines of different servers are out of order, so a line number does not identify a state of the cluster; omit --line',
+})
+
+const reorderingOf = (early: EarlyLine | undefined): Pick<CheckedRun, 'reorderedAt'> =>
+  early && !early.isDoubtful ? { reorderedAt: { server: early.server, line: early.line } } : {}
+
+/** Examines a split file whose lines wait until they match. Returns undefined if that does not excuse `early`. */
+const examineWaiting = async (split: RunFiles, setup: RunSetup, early: EarlyLine) => {
+  const matched = new Set<number>()
+  const onChecked: RunOptions['onChecked'] = ({ number, divergence, stop }) => {
+    if (number === early.line && (divergence ?? stop) === undefined) matched.add(number)
+  }
+  const options = { ...setup.options, safetyOnly: false, followsFile: true, onChecked }
+  const examined = await examine(split, { ...setup, options })
+  if (E.isLeft(examined) || matched.size === 0) return undefined
+  const { search, safety } = examined.right
+  const fails =
+    search?.tally.firstFailure() !== undefined ||
+    safety.violations.some((each) => !isWaived(each, setup.policy))
+  // If the servers are faulty in either order, a doubtful line is more likely a bug than misplaced.
+  if (early.isDoubtful && fails) return undefined
+  return setup.options.safetyOnly ? E.right({ ...examined.right, search: undefined }) : examined
+}
 
 /** Examines a run as it is, and again as one file per server if its shared file is out of order. */
 const examineInOrder = async (run: RunFiles, setup: RunSetup) => {
   const { options } = setup
   const order = run.files.length === 1 ? watchOrder(run, options, bareSearchOf(setup)) : undefined
   const first = await examine(run, setup, order)
-  const reorderedAt = E.isRight(first) ? await order?.conclude(first.right.safety) : undefined
-  if (E.isLeft(first) || !(reorderedAt ?? (await hidesLeadership(run, options)))) return first
-  const [{ source }] = run.files
-  const at = { file: source.file, ...(reorderedAt && { line: reorderedAt.line }) }
-  if (source.peek !== undefined && options.waitForMore === undefined)
-    return E.left<InputProblem>({ ...at, message: LONG_PIPE })
-  if (options.upTo !== undefined && options.collect?.includes('leadership') === true)
-    return E.left<InputProblem>({ ...at, message: NO_STATE_AT_LINE })
+  const early = E.isRight(first) ? await order?.conclude(first.right.safety) : undefined
+  if (E.isLeft(first) || !(early ?? (await hidesLeadership(run, options)))) return first
   const { tornLines, skipped, headers, safety } = first.right
-  return pipe(
-    await examine(await splitByServer(run), setup),
-    E.map((second) => ({
-      ...second,
-      safety: withUnsettledReads(second.safety, safety),
-      tornLines,
-      skipped,
-      headers,
-      ...(reorderedAt && { reorderedAt }),
-    })),
-  )
+  const split = await splitByServer(run)
+  const retried = early?.isUntried ? await examineWaiting(split, setup, early) : undefined
+  if (early?.isUntried && retried === undefined) return first
+  if (options.upTo !== undefined && options.collect?.includes('leadership') === true)
+    return early?.isDoubtful ? first : E.left(noStateAtLine(run, early))
+  const second = retried ?? (await examine(split, setup))
+  if (E.isLeft(second)) return second
+  return E.right({
+    ...second.right,
+    safety: withUnsettledOrder(second.right.safety, early, safety),
+    tornLines,
+    skipped,
+    headers,
+    ...reorderingOf(early),
+  })
 }
+
+/** Returns the options for a repeated check, whose progress the caller has already seen. */
+const withoutCallbacks = ({
+  onProgress: _onProgress,
+  onViolation: _onViolation,
+  ...options
+}: RunOptions): RunOptions => options
 
 /** Checks a run whose header has been resolved. `given` is that run with the header as it was declared. */
 const checkResolved = async (
@@ -340,12 +365,7 @@ const checkResolved = async (
   const { safety, skipped } = found
   if (safety.events === 0) return E.left(noEventsIn(run, found))
   const mayPass = async ({ options: names = [], initial = {} }: TraceHeader): Promise<boolean> => {
-    const {
-      collect: _collect,
-      onProgress: _onProgress,
-      onViolation: _onViolation,
-      ...quiet
-    } = options
+    const { collect: _collect, ...quiet } = withoutCallbacks(options)
     const other = { ...run, header: { ...header, options: names, initial } }
     return E.exists(({ verdict }: CheckedRun) => verdict !== 'failed')(
       await checkResolved(given, other, quiet, known),
@@ -389,5 +409,13 @@ export const checkRun = async (
   const { run: decoded, obstacle } = corrected.right
   const run = { ...decoded, header: await resolveHeader(decoded, options) }
   const problem = findSetupProblem(run, options)
-  return problem === undefined ? checkResolved(given, run, options, obstacle) : E.left(problem)
+  if (problem !== undefined) return E.left(problem)
+  const checked = await checkResolved(given, run, options, obstacle)
+  if (E.isLeft(checked) || options.waitForMore) return checked
+  const header = await headerWithChanges(given.header, run, checked.right)
+  if (header === undefined || checkInitialStates(header) !== undefined) return checked
+  const other = await checkResolved(given, { ...run, header }, withoutCallbacks(options), obstacle)
+  if (E.isLeft(other) || other.right.verdict === 'failed') return checked
+  const safety = withMissing(other.right.safety, MEMBERSHIP_FIELDS)
+  return E.right({ ...other.right, safety, verdict: 'inconclusive' })
 }

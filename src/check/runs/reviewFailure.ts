@@ -19,12 +19,17 @@ interface Review {
 /** Makes a search inconclusive if an obstacle, an omitted field or an omitted option may have caused its first failure. */
 export const reviewFailure = async (
   run: RunFiles,
-  { failing, conformance: found, ...details }: ReturnType<RunSearch['result']>,
+  {
+    failing,
+    claimsPossibleCommits,
+    conformance: found,
+    ...details
+  }: ReturnType<RunSearch['result']>,
   { obstacle, strict, isInferred, mayPass }: Review,
 ) => {
   const [first] = failing
   if (first === undefined) return { ...details, conformance: found }
-  const omission = omissionAt(failing, found, run, isInferred)
+  const omission = omissionAt(failing, found, run, { isInferred, claimsPossibleCommits })
   const undeclared = await findUndeclaredOption(run.header, first, omission ? undefined : mayPass)
   const conformance = [obstacle, omission, undeclared?.obstacle].reduce(
     (result, each) => stopAtObstacle(result, run, each, strict),

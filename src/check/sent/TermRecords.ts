@@ -176,6 +176,11 @@ const recordRole = (undo: UndoLog, record: TermRecord, view: ServerView): void =
   if (record.hasCrashed) undo.assign(record, 'hasCrashed', false)
 }
 
+const recordSnapshot = (undo: UndoLog, record: TermRecord, snapshot: FunctionValue): void => {
+  if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
+    undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
+}
+
 /** Returns the last index of the snapshot that the server is receiving in its current term, or 0. */
 const partialSnapshotOf = (view: ServerView): number => {
   const incoming = view.incoming as FunctionValue
@@ -259,9 +264,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       if (omitsSends) raise(record, 'lastSendableIndex', lastIndex(view))
       recordRole(undo, record, view)
       raise(record, 'partialSnapshot', partialSnapshotOf(view))
-      const snapshot = view.snapshot as FunctionValue
-      if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
-        undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
+      recordSnapshot(undo, record, view.snapshot as FunctionValue)
     },
     recordPipelined: ({ server, view }) => {
       raise(recordOf(server, view.currentTerm), 'lastPipelinedIndex', lastIndex(view))

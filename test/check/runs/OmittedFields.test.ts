@@ -83,7 +83,57 @@ const filesIn = (name: string) =>
     ]),
   )
 
+const [resumedHeader, ...resumedLines] = readLines(`${CASES}/resumed-leader.ndjson`)
+
+const handles = (server: string, type: string, message: object) =>
+  step(server, `Handle${type}`, undefined, { message })
+
+/** Returns lines without state, in which leader a commits one of two entries, restarts, and is elected again. */
+const claimsAfterRestart = (...claims: readonly number[]) => {
+  const wins = (term: number) => elect(term).map((line) => ({ ...line, state: undefined }))
+  const entries = [{ term: 1, value: 'x' }]
+  return textOf([
+    HEADER,
+    ...wins(1),
+    step('a', 'ClientRequest'),
+    handles('b', 'AppendEntriesRequest', { source: 'a', term: 1, prevLogIndex: 0, entries }),
+    handles('a', 'AppendEntriesResponse', { source: 'b', term: 1, success: true, matchIndex: 1 }),
+    step('a', 'ClientRequest'),
+    step('a', 'Restart'),
+    ...wins(2),
+    ...claims.map((leaderCommit) =>
+      handles('b', 'AppendEntriesRequest', { source: 'a', term: 2, leaderCommit }),
+    ),
+  ])
+}
+
+/** Returns lines without actions, in which a removes c and then b from the voters, and commits alone. */
+const shrinking = (declared: object) => {
+  const at = (server: string, role: string, lastLogIndex: number, commitIndex: number) => {
+    const log = { lastLogIndex, lastLogTerm: Math.min(lastLogIndex, 1) }
+    return { server, state: { currentTerm: 1, votedFor: 'a', role, commitIndex, ...log } }
+  }
+  const replicated = (index: number) => [
+    at('a', 'Leader', index, index - 1),
+    at('b', 'Follower', index, index - 1),
+    at('a', 'Leader', index, index),
+  ]
+  return textOf([
+    { ...HEADER, options: undefined, complete: ['steps'], ...declared },
+    at('a', 'Candidate', 0, 0),
+    at('b', 'Follower', 0, 0),
+    at('a', 'Leader', 0, 0),
+    ...[1, 2].flatMap(replicated),
+    at('a', 'Leader', 3, 3),
+  ])
+}
+
 const CORRECT = [
+  ['per-server files have responses that look alike', filesIn('merged-commit'), 'matchIndex'],
+  ['a crash follows a partial sync', caseNamed('partial-sync-lost'), 'durableIndex'],
+  ['per-server files have a resumed leader', perServer(resumedHeader, resumedLines), 'message'],
+  ['a crash interrupts an append', caseNamed('interrupted-append'), 'entries'],
+  ['a server recovers its commitIndex', claimsAfterRestart(1), 'commitIndex'],
   ['a request below commitIndex is ignored', caseNamed('commit-acknowledged'), 'matchIndex'],
   ['a disregarded request is denied', caseNamed('denial-unlogged'), 'message'],
   ['a snapshot follows an unlogged commit', caseNamed('snapshot-without-commit'), 'commitIndex'],
@@ -105,7 +155,20 @@ for (const [situation, trace, field] of CORRECT)
     t.regex(explanation, new RegExp(`Next: log .*"${field}"`))
   })
 
+test('a quorum that only an unlogged membership change allows is inconclusive', async (t) => {
+  for (const safetyOnly of [false, true]) {
+    const { verdict, explanation } = await checkTrace(shrinking({}), { safetyOnly })
+    t.is(verdict, 'inconclusive', explanation)
+    t.regex(explanation, /declare the "options" or "membership"/)
+  }
+})
+
 const FAULTY = {
+  'a crash loses an acknowledged part of a write': caseNamed('partial-sync-acknowledged-lost'),
+  'a leader commits alone, and the options are declared': shrinking({ options: [] }),
+  'a leader commits alone, and the voters are fixed': shrinking({ membership: 'fixed' }),
+  'a restarted server claims more than it had committed': claimsAfterRestart(2),
+  'a restarted server claims too much only in its second request': claimsAfterRestart(1, 2),
   'a request below commitIndex empties the log': withLastState('commit-acknowledged', {
     lastLogIndex: 0,
     lastLogTerm: 0,

@@ -1,8 +1,5 @@
 /** Tests that a shared file whose lines are out of order has the result of per-server files. */
 import test from 'ava'
-import * as E from 'fp-ts/lib/Either.js'
-import { checkRuns } from '../../../src/check/runs/checkRuns.ts'
-import { textSource } from '../../../src/check/runs/TraceSources.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkedRunOf, failuresOf, findingsOf } from '../TestTraces.ts'
@@ -148,10 +145,51 @@ test('a later write or a repeated request does not excuse an early acknowledgmen
       }
 })
 
-test('without sent, only the response to a logged request disproves a declared order', async (t) => {
+test('without sent, a response or a foreseen term or entry disproves a declared order', async (t) => {
   const trace = declaring(STYLES['no sent'], { order: 'causal' })
-  t.is((await checkedRunOf(swapped(trace, 9))).verdict, 'passed')
-  t.is((await checkedRunOf(swapped(trace, 8))).verdict, 'failed')
+  for (const line of [2, 5, 8, 9])
+    t.like(await checkedRunOf(swapped(trace, line)), { verdict: 'passed', reorderedAt: { line } })
+})
+
+test('without sent, an early leaderCommit in a declared order is inconclusive', async (t) => {
+  const trace = declaring(STYLES['no sent'], { order: 'causal' })
+  const [request] = replicate(3).slice(1)
+  const message = { ...request?.message, entries: [] }
+  const heartbeat = { server: 'b', message, state: state('Follower', 2, 2) }
+  const { verdict, explanation } = await checkTrace(textOf(trace.toSpliced(9, 0, heartbeat)))
+  t.is(verdict, 'inconclusive', explanation)
+  t.regex(explanation, /line 10 is either misplaced or a premature step/)
+})
+
+const STATES = REMOVALS.action(REMOVALS.sent(REMOVALS.message(RUN)))
+
+test('a trace of states passes if a line has a term or an entry before its creator', async (t) => {
+  for (const order of [{}, { order: 'real-time' } as const])
+    for (const line of [2, 5, 8]) {
+      const trace = swapped(declaring(STATES, { ...order, options: [] }), line)
+      t.like(await checkedRunOf(trace), { verdict: 'passed', reorderedAt: { line } })
+    }
+})
+
+test('an early quorum in a trace of states is inconclusive, and fails in a declared order', async (t) => {
+  const trace = declaring(STATES, { options: [], complete: ['steps'] })
+  for (const safetyOnly of [false, true])
+    for (const line of [3, 6, 9]) {
+      const { verdict, explanation } = await checkTrace(textOf(swapped(trace, line)), {
+        safetyOnly,
+      })
+      t.is(verdict, 'inconclusive', explanation)
+      t.regex(explanation, /Log "message" and "sent", or declare the true "order"/)
+      const declared = swapped(declaring(trace, { order: 'causal' }), line)
+      t.is((await checkedRunOf(declared, { safetyOnly })).verdict, 'failed')
+    }
+})
+
+test('a trace of states fails if no later line supplies the quorum', async (t) => {
+  const trace = declaring(STATES, { options: [], complete: ['steps'] })
+  t.deepEqual(findingsOf(await checkedRunOf(trace.toSpliced(8, 1))).violations, [
+    'CommitQuorum at 9',
+  ])
 })
 
 test('a duplicate does not disprove a declared order', async (t) => {
@@ -183,14 +221,4 @@ test('a file that is too long to keep in memory is reordered', async (t) => {
   const padded = RUN.map((line, k) => (k === 0 ? line : { ...line, note: 'x'.repeat(1 << 18) }))
   const run = await checkedRunOf(grouped([RUN[0], ...(padded.slice(1) as TraceLine[])]))
   t.like(run, { verdict: 'passed', safety: { events: RUN.length - 1 } })
-})
-
-test('a stream that cannot be read again is unusable if it is out of order', async (t) => {
-  const source = textSource('pipe', textOf(swapped(RUN, 3)))
-  const runs = await checkRuns([{ ...source, peek: source.open }])
-  const checked = E.isRight(runs) ? await runs.right[0]?.check() : runs
-  t.regex(
-    checked !== undefined && E.isLeft(checked) ? checked.left.message : '',
-    /save it to a file/,
-  )
 })

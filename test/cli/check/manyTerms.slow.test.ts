@@ -47,7 +47,7 @@ test('8,000 terms fit in a heap of 64 MB, and the first term is still remembered
   const lines = [
     { format: 'raft-trace', version: 1, servers: SERVERS },
     ...Array.from({ length: 8000 }, (_, k) => election(k + 1)).flat(),
-    { server: 'a', message: secondVote },
+    { server: 'c', sent: [secondVote] },
   ]
   const program = fileURLToPath(runnableUrl('src/cli/bin.ts'))
   const { status, stdout, stderr } = spawnSync(

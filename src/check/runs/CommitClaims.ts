@@ -1,0 +1,54 @@
+/**
+ * Tells whether a trace without commitIndex claims only commits that its servers have known. The search assumes
+ * that a restart resets commitIndex, and that a snapshot covers every committed entry. A server that recovers
+ * its commitIndex, or takes a smaller snapshot, later seems to claim more than it has committed.
+ */
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import { namesOf } from '../../trace/RaftTrace.ts'
+import type { CheckedLine } from '../Checker.ts'
+
+/** Matches the deviations of a line that claims more than the search has committed. */
+export const EXCESS_COMMIT =
+  /\.(leaderCommit|lastIncludedIndex)-higher$|^(TakeSnapshot|AdvanceCommitIndex)\.disabled$|^earlier-commit-repeated$/
+
+export interface CommitClaims {
+  /** Takes each line in the order of checking. */
+  readonly add: (checked: CheckedLine) => void
+  /** Returns false if a line claims an index that its server cannot ever have committed. */
+  readonly arePossible: () => boolean
+}
+
+const claimOf = ({ leaderCommit = 0, lastIncludedIndex = 0 }: ObservedMessage = {}): number =>
+  Math.max(leaderCommit, lastIncludedIndex)
+
+/** Returns the indexes that a leader may have committed before its crash, without any line showing it. */
+const acknowledgedBefore = ({ before }: CheckedLine): readonly number[] =>
+  before().flatMap(({ matchIndex }) => (matchIndex as FunctionValue).values as readonly number[])
+
+export const createCommitClaims = (): CommitClaims => {
+  const highest = new Map<string, number>()
+  const snapshots = new Map<string, number>()
+  const highestOf = (server: string | undefined): number =>
+    server === undefined ? Math.max(0, ...highest.values()) : (highest.get(server) ?? 0)
+  const isPossible = ({ line: { server, message, sent = [] } }: CheckedLine): boolean =>
+    // Each snapshot covers at least one more entry than the previous one.
+    (snapshots.get(server) ?? 0) <= highestOf(server) &&
+    sent.every((m) => m.type?.endsWith('Response') === true || claimOf(m) <= highestOf(server)) &&
+    (message?.type?.endsWith('Response') === true || claimOf(message) <= highestOf(message?.source))
+  let arePossible = true
+  return {
+    add: (checked) => {
+      const { line, nodes, suspicious, divergence } = checked
+      const { server } = line
+      const actions = namesOf(line)
+      if (actions.includes('TakeSnapshot')) snapshots.set(server, (snapshots.get(server) ?? 0) + 1)
+      const names = [...suspicious, ...(divergence?.unexplained ?? []).map(({ name }) => name)]
+      if (names.some((name) => EXCESS_COMMIT.test(name))) arePossible &&= isPossible(checked)
+      const known = nodes.map(({ view }) => view.commitIndex)
+      const unlogged = actions.includes('Restart') ? acknowledgedBefore(checked) : []
+      highest.set(server, Math.max(highestOf(server), ...known, ...unlogged))
+    },
+    arePossible: () => arePossible,
+  }
+}
