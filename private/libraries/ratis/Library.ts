@@ -12,7 +12,6 @@ import {
 } from './Causes.ts'
 
 const NO_REPORT = 'No report found in the pull requests; we did not search the JIRA project'
-const SINGLE_MODE_FAILURES = ['BecomeLeader.disabled', 'ElectionQuorum']
 const SNAPSHOT_CONFIGURATION = 'HandleInstallSnapshotRequest.configuration-different'
 
 export const ratis: Library = {
@@ -51,17 +50,15 @@ export const ratis: Library = {
       'campaigned-without-cause',
       'pre-vote-without-cause',
     ),
-    ...because(
-      'A sole voter that is adding a second one elects itself (`RaftConfigurationImpl.isSingleMode`). Every other quorum includes it, so it has all committed entries. The proof requires a quorum of both sides of a joint configuration. These names are accepted only in that configuration.',
-      ...SINGLE_MODE_FAILURES,
-    ),
+    'BecomeLeader.disabled':
+      'A sole voter that is adding a second one elects itself (`RaftConfigurationImpl.isSingleMode`). Every other quorum includes it, so it has all committed entries. The proof requires a quorum of both sides of a joint configuration. The name is accepted only in that configuration.',
     [SNAPSHOT_CONFIGURATION]:
       "A snapshot request carries the leader's latest configuration, so a follower can use a configuration before it has the entry. The previous one is committed, and their quorums overlap. The proof assumes that a server takes its configuration from its own log or snapshot. The name is accepted only if the request is up to date.",
   },
   acceptedIf: {
     'campaigned-without-cause': (lines) =>
       lines.at(-1)?.action !== 'BecomeCandidate' || winsInSingleMode(lines),
-    ...Object.fromEntries(SINGLE_MODE_FAILURES.map((name) => [name, winsInSingleMode])),
+    'BecomeLeader.disabled': winsInSingleMode,
     [SNAPSHOT_CONFIGURATION]: adoptsConfigurationEarly,
   },
   bugs: [
