@@ -24,11 +24,12 @@ export const junitOf = (suite: string, cases: readonly TraceOutcome[]): string =
     tests: cases.length,
     failures: count('failure'),
     errors: count('error'),
-    skipped: count('skipped'),
   }
   const newLine = (indentation: string): Markup => ({ markup: `\n${indentation}` })
   const lines = cases.flatMap((test) => [newLine('    '), testCase(test)])
-  const inner = element('testsuite', { name: suite, ...counts }, ...lines, newLine('  '))
+  // The schema of Jenkins's xUnit plugin allows `skipped` on a suite, but not on the root.
+  const attributes = { name: suite, ...counts, skipped: count('skipped') }
+  const inner = element('testsuite', attributes, ...lines, newLine('  '))
   const { markup } = element('testsuites', counts, newLine('  '), inner, newLine(''))
   return `<?xml version="1.0" encoding="UTF-8"?>\n${markup}\n`
 }

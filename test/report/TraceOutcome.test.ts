@@ -36,7 +36,7 @@ test('in JUnit XML, a failed trace is a failure and an inconclusive or unusable 
   const shape = xml.replace(/>[^<\n][^<]*<\//g, '>...</').split('\n')
   t.deepEqual(shape, [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    '<testsuites tests="4" failures="1" errors="2" skipped="0">',
+    '<testsuites tests="4" failures="1" errors="2">',
     '  <testsuite name="raft-conformance" tests="4" failures="1" errors="2" skipped="0">',
     '    <testcase classname="check" name="run.ndjson" time="0.500"><system-out>...</system-out></testcase>',
     '    <testcase classname="check" name="run.ndjson" time="0.500"><failure message="safety: violates ElectionSafety" type="failed">...</failure></testcase>',

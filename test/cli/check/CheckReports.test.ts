@@ -50,7 +50,7 @@ test('--junit writes one test case per trace, including unusable traces', async 
   t.is(await main(['check', ...traces, '--junit', 'report.xml'], memory.io), 2)
   t.regex(memory.stdout(), /^3 runs: 1 failed, 1 unusable, 1 passed$/m)
   const report = memory.files.get('report.xml') ?? ''
-  t.true(report.includes('<testsuites tests="3" failures="1" errors="1" skipped="0">'))
+  t.true(report.includes('<testsuites tests="3" failures="1" errors="1">'))
   t.true(report.includes('role[i] = &quot;Candidate&quot; is false'))
 })
 
