@@ -125,7 +125,7 @@ const lastBatch = (
   if (text.trim() === '' || isTorn(text)) return E.right({ lines, tornLine: number })
   return E.right({
     lines: [...lines, { number, text, isUnterminated: true }],
-    // The zeros are in the place of the newline and of whatever followed it.
+    // The zeros have replaced the newline and any text after it.
     ...(text !== whole && { tornLine: number + 1 }),
   })
 }

@@ -11,7 +11,7 @@ import { findMessageError, isUnknownEvent } from './Unknown.ts'
 
 /**
  * Replaces a logger's prefix, such as a time and a level, with spaces, which preserves the columns. Zeros
- * are not a prefix, because a crash leaves them in the place of lost events.
+ * are not a prefix, because they can be events that a crash has erased.
  */
 const withoutPrefix = (text: string): string =>
   text.startsWith('{"')

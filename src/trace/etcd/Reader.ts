@@ -49,6 +49,17 @@ const hasTooManyEvents = async ({ reread }: LogAccess): Promise<boolean> => {
   return false
 }
 
+/** Adds an earlier skipped event to a problem, because it may be a misspelling of the expected event. */
+const mentioning =
+  (skipped: SkippedEvent | undefined) =>
+  (problem: TraceProblem): TraceProblem =>
+    skipped === undefined || skipped.line > (problem.line ?? 0)
+      ? problem
+      : {
+          ...problem,
+          message: `${problem.message} (the unknown event ${skipped.name} on line ${skipped.line} was skipped)`,
+        }
+
 /** Collects the events of a log, and attaches each unknown event to its server's next known event. */
 const createEventList = () => {
   const events: NumberedEvent[] = []
@@ -124,6 +135,7 @@ export const openEtcd = async (
     })
   return pipe(
     traceOfEtcd(events),
+    E.mapLeft(mentioning(unknown)),
     E.map(({ header, lines, changes }) => ({
       header: unknown === undefined ? header : { ...header, mayLoseLines: true },
       batches: [E.right({ lines, ...end })],

@@ -53,3 +53,18 @@ for (const [from, to, cause] of [
     t.is(code, 2)
     t.true(output.replace(/^run:\d+: /, '').startsWith(cause), output)
   })
+
+for (const [name, text, cause] of [
+  ['no tags', ETCD.replaceAll(',"tag":"trace"', ''), /^run:1: .* etcd-io\/raft without its tag/],
+  [
+    'a misspelled first event',
+    ETCD.replace('InitState', 'initState'),
+    /expected InitState.*the unknown event "initState" on line 1 was skipped/,
+  ],
+  ['a long preamble', 'starting\n'.repeat(1001) + ETCD, /at most 1000 precede its first event/],
+] as const)
+  test(`the error for an etcd log with ${name} names that cause`, async (t) => {
+    const { code, output } = await check(text)
+    t.is(code, 2)
+    t.regex(output, cause)
+  })
