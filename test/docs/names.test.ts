@@ -28,7 +28,7 @@ const words = new Set([
 
 /**
  * Names that the documentation may mention although this project does not define them: a deliberate
- * misspelling, and names in other Raft libraries.
+ * misspelling, and names in etcd.
  */
 const EXTERNAL_NAMES = [
   'comitIndex',
@@ -42,7 +42,6 @@ const EXTERNAL_NAMES = [
   'AutoLeave',
   'LearnersNext',
   'StepDownOnRemoval',
-  'RecoverCluster',
 ]
 
 const quotedIn = (page: string): readonly string[] =>
