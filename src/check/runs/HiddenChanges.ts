@@ -3,6 +3,7 @@
  * that append entries nor the entries themselves, any entry may be a configuration.
  */
 import type { SafetyResult } from '../../safety/SafetyResult.ts'
+import type { ObservedEntry } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { type ConformanceResult, failsRun } from '../ConformanceResult.ts'
 import { type CheckPolicy, isWaived } from '../Verdict.ts'
@@ -34,15 +35,20 @@ const dependsOnVoters = (
   return SMALL_QUORUM.test(first.name) || !initialVoters.includes(first.first.server)
 }
 
-const showsEntries = (line: TraceLine): boolean => {
-  const { state: { log, logTail, configuration } = {}, message, sent = [] } = line
-  const lists = [log, logTail?.entries, message?.entries, ...sent.map(({ entries }) => entries)]
+const showsCommand = (entries: readonly ObservedEntry[] = []): boolean =>
+  entries.some(({ value }) => value !== undefined)
+
+const showsAppends = (line: TraceLine): boolean => {
+  const { log, logTail, configuration } = line.state ?? {}
   return (
     configuration !== undefined ||
     namesOf(line).includes('ClientRequest') ||
-    lists.some((entries = []) => entries.some(({ value }) => value !== undefined))
+    showsCommand(log ?? logTail?.entries)
   )
 }
+
+const showsReplication = ({ message, sent = [] }: TraceLine): boolean =>
+  [message, ...sent].some((m) => showsCommand(m?.entries))
 
 /**
  * Returns the header with membership changes if the run fails in a way that they could explain, and neither
@@ -59,7 +65,12 @@ export const headerWithChanges = async (
     options.includes('JointConsensus') ||
     options.includes('SingleServerChanges')
   if (isKnown || !dependsOnVoters(header, result)) return undefined
+  // Messages need not show a leader's last entries, which matters if the header lists a server that may join. The
+  // monitor knows which entries they leave open, but the search would excuse any failure after a guessed entry.
+  const { servers, initialVoters = servers } = header
+  const mayHideEntry = initialVoters.length < servers.length && result.safety.violations.length > 0
   for (const { source } of files)
-    for await (const { line } of scanLines(source)) if (showsEntries(line)) return undefined
+    for await (const { line } of scanLines(source))
+      if (showsAppends(line) || (!mayHideEntry && showsReplication(line))) return undefined
   return { ...header, options: [...options, 'SingleServerChanges'] }
 }

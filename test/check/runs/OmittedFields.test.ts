@@ -108,14 +108,14 @@ const claimsAfterRestart = (...claims: readonly number[]) => {
 }
 
 /** Returns lines without actions, in which a removes c and then b from the voters, and commits alone. */
-const shrinking = (declared: object) => {
+const shrinking = (declared: object, request?: (index: number) => object) => {
   const at = (server: string, role: string, lastLogIndex: number, commitIndex: number) => {
     const log = { lastLogIndex, lastLogTerm: Math.min(lastLogIndex, 1) }
     return { server, state: { currentTerm: 1, votedFor: 'a', role, commitIndex, ...log } }
   }
   const replicated = (index: number) => [
     at('a', 'Leader', index, index - 1),
-    at('b', 'Follower', index, index - 1),
+    { ...at('b', 'Follower', index, index - 1), ...request?.(index) },
     at('a', 'Leader', index, index),
   ]
   return textOf([
@@ -161,6 +161,21 @@ test('a quorum that only an unlogged membership change allows is inconclusive', 
     t.is(verdict, 'inconclusive', explanation)
     t.regex(explanation, /declare the "options" or "membership"/)
   }
+})
+
+test('requests with entries rule out a membership change, unless a server may join', async (t) => {
+  const request = (index: number) => {
+    const fields = {
+      source: 'a',
+      term: 1,
+      prevLogIndex: index - 1,
+      entries: [{ term: 1, value: 'x' }],
+    }
+    return { message: { type: 'AppendEntriesRequest', ...fields } }
+  }
+  const spare = { servers: [...HEADER.servers, 'd'], initialVoters: HEADER.servers }
+  t.like(await checkTrace(shrinking({}, request)), { verdict: 'failed' })
+  t.like(await checkTrace(shrinking(spare, request)), { verdict: 'inconclusive' })
 })
 
 const FAULTY = {
