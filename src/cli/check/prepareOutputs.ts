@@ -10,11 +10,13 @@ import { findTraces } from '../TraceFiles.ts'
 
 const OUTPUT_OPTIONS = ['cause', 'junit', 'html'] as const
 
-const JUNIT_START = /^(<\?xml[^>]*>\s*)?<testsuite/
+/** Matches our JUnit report, and one without results. Another tool's report may be the only copy of its results. */
+const JUNIT_START =
+  /^(<\?xml[^>]*>\s*)?<testsuites\b[^>]*(\/>|>\s*<testsuite name="raft-conformance")/
 const PAGE_START = /^<!doctype html>.*<meta name="generator" content="raft-conformance">/s
 
 const REPORT: OwnOutput = {
-  refusal: 'a report; give the report another name',
+  refusal: 'a report of check; give the report another name',
   recognizes: (start, file) =>
     start === ''
       ? !/\.(ndjson|jsonl?)$/.test(file)

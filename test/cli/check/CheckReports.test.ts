@@ -29,12 +29,16 @@ for (const [args, message] of [
   ['--html run.log', 'run.log: an input and --html name the same file'],
   ['--html other.log', 'other.log: the file exists and is not a report'],
   ['--junit empty.ndjson', 'empty.ndjson: the file exists and is not a report'],
+  ['--junit maven.xml', 'maven.xml: the file exists and is not a report'],
+  ['--junit pytest.xml', 'pytest.xml: the file exists and is not a report'],
   ['--cause out --junit out', 'out: --cause and --junit name the same file'],
   ['--junit out --html a/../out', 'a/../out: --junit and --html name the same file'],
 ] as const)
   test(`check run.log ${args} is rejected before anything is written`, async (t) => {
     const memory = specIo({
       'empty.ndjson': '',
+      'maven.xml': '<?xml version="1.0"?>\n<testsuite name="RaftTest" tests="1"/>',
+      'pytest.xml': '<testsuites><testsuite name="pytest" tests="1"/></testsuites>',
       'other.log': '<Info> started',
       'run.log': files['bad.ndjson'],
     })
