@@ -1,4 +1,4 @@
-import { describeHidden, NOT_UTF8, REPLACEMENT } from './Characters.ts'
+import { describeHidden, endOfLineComment, NOT_UTF8, REPLACEMENT } from './Characters.ts'
 import { TlaError } from './Diagnostic.ts'
 import { maximumTextLength } from './Limits.ts'
 import { stringValue } from './Literals.ts'
@@ -14,7 +14,7 @@ export type Token = { readonly text: string; readonly span: Span } & (
 )
 
 const pattern =
-  /(?<blank>\s+|\\\*[^\n]*)|(?<comment>\(\*)|(?<string>"(?:[^"\\\n]|\\[^\n])*")|(?<number>-?\d+(?![A-Za-z_0-9]))|(?<word>[A-Za-z0-9_!]+)|(?<symbol><-|[={},[\]()])|(?<other>[^])/uy
+  /(?<blank>\s+)|(?<comment>[(\\]\*)|(?<string>"(?:[^"\\\n]|\\[^\n])*")|(?<number>-?\d+(?![A-Za-z_0-9]))|(?<word>[A-Za-z0-9_!]+)|(?<symbol><-|[={},[\]()])|(?<other>[^])/uy
 
 const reject = (span: Span, message: string): never => {
   throw new TlaError({ code: 'CFG001', message, span })
@@ -33,6 +33,9 @@ const tokenOf = (text: string, groups: Readonly<Record<string, string>>, span: S
   )
 }
 
+const endOfComment = (source: SourceText, start: number): number =>
+  source.text[start] === '(' ? commentEnd(source.text, start) : endOfLineComment(source, start)
+
 /**
  * Splits a configuration file into tokens, skipping comments. Throws a TlaError for an invalid
  * character, an unterminated comment, or a file that is too long.
@@ -44,7 +47,7 @@ export const tokenize = (given: SourceText): readonly Token[] => {
     const { line, column } = position(from)
     return { file: source.file, line, column, endLine: line, endColumn: column + to - from }
   }
-  if (source.text.length > maximumTextLength)
+  if (given.text.length > maximumTextLength)
     reject(locate(0, 1), `The file exceeds the limit of ${String(maximumTextLength)} characters.`)
   const tokens: Token[] = []
   let at = 0
@@ -52,7 +55,7 @@ export const tokenize = (given: SourceText): readonly Token[] => {
     pattern.lastIndex = at
     const m = pattern.exec(source.text)
     if (m?.groups === undefined) break
-    const end = m.groups['comment'] === undefined ? pattern.lastIndex : commentEnd(source.text, at)
+    const end = m.groups['comment'] === undefined ? pattern.lastIndex : endOfComment(source, at)
     if (end < 0) reject(locate(at, at + 2), 'Unterminated comment: `*)` is missing.')
     if (m.groups['blank'] === undefined && m.groups['comment'] === undefined)
       tokens.push(tokenOf(m[0], m.groups, locate(at, end)))

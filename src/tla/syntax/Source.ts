@@ -5,7 +5,7 @@
  * SANY, the standard TLA+ parser, ignores the replaced text. The tree-sitter grammar would instead
  * parse PlusCal inside comments and fail on quotation marks in prose.
  */
-import { findHiddenCharacter, NOT_UTF8, REPLACEMENT } from './Characters.ts'
+import { endOfLineComment, findHiddenCharacter, NOT_UTF8, REPLACEMENT } from './Characters.ts'
 import { TlaError } from './Diagnostic.ts'
 import { maximumTextLength } from './Limits.ts'
 import { checkNesting } from './Nesting.ts'
@@ -102,7 +102,7 @@ const blankComments = (source: SourceText, start: number, parts: string[]): numb
   for (let m = token.exec(text); m !== null; m = token.exec(text)) {
     const [found] = m
     if (found === '(*') skip(m.index, endOfComment(source, m.index))
-    else if (found === '\\*') skip(m.index, lineEnd(text, m.index))
+    else if (found === '\\*') skip(m.index, endOfLineComment(source, m.index))
     else if (found === '"') token.lastIndex = endOfString(source, m.index)
     else if (found.startsWith('--')) modules += 1
     else if (found.startsWith('====')) {
@@ -113,11 +113,6 @@ const blankComments = (source: SourceText, start: number, parts: string[]): numb
   const end = token.lastIndex === 0 ? text.length : token.lastIndex
   parts.push(text.slice(kept, end))
   return end
-}
-
-const lineEnd = (text: string, offset: number): number => {
-  const end = text.indexOf('\n', offset)
-  return end < 0 ? text.length : end
 }
 
 /**

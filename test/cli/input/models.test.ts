@@ -26,6 +26,9 @@ test('a module and a model give the same report however they are saved', async (
     CR: (text: string) => text.replaceAll('\n', '\r'),
     'blank lines': (text: string) => text.replaceAll('\n', '\n\n'),
     'Latin-1': latin1,
+    'an ellipsis in Windows-1252': (text: string) => latin1(text.replace('\\* ', '\\* \x85 ')),
+    'a form feed after a comment': (text: string) => text.replace(/\\\*.*/, '$&\f '),
+    'many tabs': (text: string) => text + '\t'.repeat(510_000),
   })) {
     t.deepEqual(await explore(save(MODULE), MODEL), clean, name)
     t.deepEqual(await explore(MODULE, save(MODEL)), clean, name)
@@ -95,6 +98,23 @@ for (const [name, module, model, cause] of [
     t.is(code, 2)
     t.regex(output, cause)
   })
+
+test('a comment must not continue after a character that may look like a line break', async (t) => {
+  for (const code of ['000B', '000C', '0085', '2028', '2029']) {
+    const join = (text: string) =>
+      text.replace(/(\\\*.*)\n/, `$1${String.fromCodePoint(parseInt(code, 16))}`)
+    for (const [place, result] of [
+      ['Count.cfg:3:20', await explore(MODULE, join(MODEL))],
+      ['Count.tla:5:25', await explore(join(MODULE), MODEL)],
+    ] as const) {
+      t.is(result.code, 2)
+      t.true(
+        result.output.startsWith(`${place}: The comment continues after U+${code}`),
+        result.output,
+      )
+    }
+  }
+})
 
 test('a module beyond the limit on modules is not reported as missing', async (t) => {
   const names = Array.from({ length: 500 }, (_, k) => `M${k}`)
