@@ -14,6 +14,8 @@ interface Draft {
 export interface EtcdServer {
   readonly id: string
   previous: EtcdEvent
+  /** The state of the server's last event between two steps. */
+  settled: EtcdEvent['state']
   /** The server's most recent trace line. */
   draft?: Draft
   /** The request that the server has received but not yet responded to. */
@@ -127,10 +129,24 @@ export const endStep: EventHandler = (cluster, server, { event, number }) => {
   const { draft, hasSkipped } = server
   const state = stateOf(event, server)
   delete server.hasSkipped
+  server.settled = event.state
   if (draft === undefined) return
   // After an unknown event, the state need not be the result of the previous line.
   if (hasSkipped !== true) draft.state ??= state
   // If the state changed without an event, emit a line with no action and let the checker infer one.
   if (draft.state === undefined || differs(draft.state, state))
     add(cluster, server, number, {}).state = state
+}
+
+/**
+ * Handles a server's last event. It may be in the middle of a step, so its state is usually not that of any
+ * line. However, no part of a step lowers the term or commitIndex, or withdraws a vote.
+ */
+export const endLog: EventHandler = (cluster, server, now) => {
+  const { settled, hasSkipped } = server
+  const { term, vote, commit } = now.event.state
+  const losesVote = term === settled.term && settled.vote !== '0' && vote !== settled.vote
+  const losesState = term < settled.term || commit < settled.commit || losesVote
+  // An unknown event may have been a restart.
+  if (losesState && hasSkipped !== true) endStep(cluster, server, now)
 }
