@@ -73,6 +73,12 @@ export const filterLines = <Line>(
   keeps: (line: Line) => boolean,
 ): AsyncGenerator<Lines<Line>, void> => mapBatches(batches, (lines) => lines.filter(keeps))
 
+/** A shorter line fits in the part of the heap that is always kept free. */
+const LONG_LINE = 1 << 18
+
+/** The memory that a parsed line can take. The worst case is a list of empty objects. */
+const BYTES_PER_CHARACTER = 24
+
 const openFile = async (source: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
   const { file, open, peek, readLines, skips, reserveMemory } = source
   async function* reread(): AsyncIterable<Lines<NumberedText>> {
@@ -80,9 +86,15 @@ const openFile = async (source: TraceSource): Promise<E.Either<InputProblem, Ope
     if (E.isRight(bytes)) yield* linesOf(bytes.right, MAX_LINE_LENGTH)
   }
   const access = { reserveMemory, ...(peek === undefined && { reread }) }
+  const admits = ({ text }: NumberedText): boolean => {
+    if (skips?.(text) === true) return false
+    // V8 would abort in the middle of JSON.parse.
+    if (text.length > LONG_LINE) reserveMemory?.(text.length * BYTES_PER_CHARACTER)
+    return true
+  }
   const openTexts = async (texts: AsyncGenerator<Lines<NumberedText>, void>) =>
     pipe(
-      await openLines(skips ? filterLines(texts, ({ text }) => !skips(text)) : texts, access),
+      await openLines(filterLines(texts, admits), access),
       E.mapLeft((problem: TraceProblem): InputProblem => ({ file, ...problem })),
     )
   if (readLines !== undefined) return openTexts(readLines())

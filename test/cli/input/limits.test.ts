@@ -101,6 +101,19 @@ test('a run that fills the heap gets a message, and the other runs their verdict
   t.regex(stderr(), OUT_OF_MEMORY)
 })
 
+test('a long line is rejected only if it may not fit in the heap', async (t) => {
+  const long = traceOf(RUNS.conforming).replace(
+    '{"server"',
+    `{"note":"${'x'.repeat(1e6)}","server"`,
+  )
+  const withHeap = (used: number) =>
+    specIo({ long }, { heap: () => ({ used, young: 0, limit: 1e8 }) })
+  t.is(await main(['check', 'long'], withHeap(0.1e8).io), 0)
+  const { io, stderr } = withHeap(0.7e8)
+  t.is(await main(['check', 'long'], io), 2)
+  t.regex(stderr(), OUT_OF_MEMORY)
+})
+
 test('garbage does not count toward the limit of the heap', async (t) => {
   let isCollected = false
   const { io } = specIo(
@@ -141,6 +154,11 @@ for (const [name, text, cause] of [
   [
     'a log that outgrows the heap',
     () => traceOf([...RUNS.conforming, ...largeEntries(1000)]),
+    OUT_OF_MEMORY,
+  ],
+  [
+    'a line that does not fit',
+    () => traceOf([{ server: 's1', note: Array.from({ length: 5_000_000 }).fill({}) }]),
     OUT_OF_MEMORY,
   ],
   ['an etcd log that does not fit', () => ETCD + READY.repeat(300_000), OUT_OF_MEMORY],
