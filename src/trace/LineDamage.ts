@@ -4,7 +4,7 @@ import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
 import { jsonValue, parseJson } from './Json.ts'
 import { startOfLastObject, syntaxErrorAt } from './JsonSyntax.ts'
-import { invalidColumn, SAVE_AS_UTF8 } from './Utf8.ts'
+import { INVALID_BYTE, invalidColumn, SAVE_AS_UTF8 } from './Utf8.ts'
 
 const EXPECTED = 'one JSON object per line'
 
@@ -30,18 +30,30 @@ const appendedLineAt = (text: string): number | undefined => {
 const beginsObject = (text: string): boolean =>
   /^\s*\{/.test(text) && syntaxErrorAt(text) === text.length
 
+const endsInNote = (text: string): boolean => {
+  const key = /"note"\s*:/.exec(text)
+  if (key === null) return false
+  const note = text.slice(key.index + key[0].length)
+  return syntaxErrorAt(note) === note.length
+}
+
 /** Returns true if the text is the beginning of one line, and so has no complete event. */
 export const isTorn = (text: string): boolean =>
   jsonValue(text) === undefined &&
   beginsObject(text) &&
   // After a cut such as `"state":`, an appended event is valid JSON. Only a note may look like one.
-  (appendedLineAt(text) === undefined || text.includes('"note"'))
+  (appendedLineAt(text) === undefined || endsInNote(text))
+
+/** The first three bytes of gzip data, of which the second is invalid in UTF-8. */
+const GZIP_SIGNATURE = `\x1f${INVALID_BYTE}\b`
+
+/** Returns true if compressed data begins anywhere in a line. */
+export const hasGzipData = (text: string): boolean => text.includes(GZIP_SIGNATURE)
 
 const findEncodingError = (text: string): string | undefined => {
   const column = invalidColumn(text)
   if (column === undefined) return undefined
-  // The signature of gzip is a control character and an invalid byte.
-  return column === 2 && text.startsWith('\x1f')
+  return hasGzipData(text)
     ? 'the line is compressed with gzip, expected text; decompress the data with gzip -dc'
     : `invalid UTF-8 at column ${column}; ${SAVE_AS_UTF8}`
 }

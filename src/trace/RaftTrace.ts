@@ -133,7 +133,7 @@ export interface TraceHeader extends Partial<NumericConstants> {
    * in the order in which they were sent.
    */
   readonly network?: 'unordered' | 'ordered'
-  /** A label, which is only compared. It is rounded if it has more than 53 bits. */
+  /** A label of the run. It is rounded if it has more than 53 bits. */
   readonly seed?: number
   /** The starting state of each server that does not start in Raft's initial state. */
   readonly initial?: Readonly<Record<Id, ObservedState>>

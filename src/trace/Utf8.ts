@@ -1,7 +1,7 @@
 /** Decodes lines of UTF-8. Invalid bytes are marked, because they matter only in a line that is used. */
 
 /** Stands for invalid bytes. It is a lone surrogate, which valid UTF-8 never decodes to. */
-const INVALID_BYTE = '\udcff'
+export const INVALID_BYTE = '\udcff'
 
 export const SAVE_AS_UTF8 =
   'save the file as UTF-8 (the > of Windows PowerShell writes UTF-16), or fix the program that writes it'

@@ -69,7 +69,7 @@ const previewSource = async (source: TraceSource, maxLines: number): Promise<Pre
   // A file whose first event is invalid must not pass for that of an idle server. The check
   // reports any later invalid line when it reaches the line.
   if (problem !== undefined && lines.length === 0) return { file, preview: E.left(problem) }
-  return { file, preview: E.right(previewOf(source, header, lines.slice(0, maxLines))) }
+  return { file, preview: E.right(previewOf(source, trace.right, lines.slice(0, maxLines))) }
 }
 
 const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>

@@ -4,9 +4,11 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import * as RNEA from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
+import { map as mapRecord } from 'fp-ts/lib/ReadonlyRecord.js'
 import { numericConstantsOf } from '../../trace/NumericConstants.ts'
 import { ETCD_NOTE, etcdHeaderCompletion } from '../../trace/etcd/Header.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
+import type { OpenTrace } from '../../trace/OpenTrace.ts'
 import {
   type LineLocation,
   MAX_SERVERS,
@@ -18,10 +20,9 @@ import type { InputProblem, TraceSource } from './TraceSources.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 
 /** A summary of a trace file's header and first lines. */
-export interface TracePreview {
+export interface TracePreview extends Pick<OpenTrace, 'header' | 'exactSeed'> {
   readonly source: TraceSource
   readonly file: string
-  readonly header: TraceHeader
   /** The servers that logged at least one of the previewed lines. */
   readonly servers: readonly string[]
   /** The senders of the previewed lines' received messages, other than those in `servers`. */
@@ -31,13 +32,13 @@ export interface TracePreview {
 /** Summarizes which servers appear in a trace file's first lines. */
 export const previewOf = (
   source: TraceSource,
-  header: TraceHeader,
+  { header, exactSeed }: OpenTrace,
   lines: readonly TraceLine[],
 ): TracePreview => {
   const servers = [...new Set(lines.map(({ server }) => server))]
   const senders = new Set(lines.flatMap(({ message }) => message?.source ?? []))
   const otherSenders = [...senders].filter((id) => !servers.includes(id))
-  return { source, file: source.file, header, servers, otherSenders }
+  return { source, file: source.file, header, exactSeed, servers, otherSenders }
 }
 
 export interface RunFile<Source = TraceSource> {
@@ -96,13 +97,18 @@ const sharedFields = (header: TraceHeader) => ({
   mayLoseLines: header.mayLoseLines ?? false,
   complete: (header.complete ?? []).toSorted(),
   membership: header.membership ?? null,
-  seed: header.seed ?? null,
+})
+
+/** Returns the JSON of each shared field and of the seed. */
+const sharedTexts = ({ header, exactSeed = 'null' }: TracePreview): Record<string, string> => ({
+  ...mapRecord(JSON.stringify)(sharedFields(header)),
+  seed: exactSeed,
 })
 
 const findHeaderConflict = (first: TracePreview, other: TracePreview): InputProblem | undefined => {
-  const given: Readonly<Record<string, unknown>> = sharedFields(other.header)
-  for (const [field, expected] of Object.entries(sharedFields(first.header))) {
-    const [a, b] = [JSON.stringify(expected), JSON.stringify(given[field])]
+  const given = sharedTexts(other)
+  for (const [field, a] of Object.entries(sharedTexts(first))) {
+    const b = given[field]
     if (a !== b)
       return {
         file: other.file,

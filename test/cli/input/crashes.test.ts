@@ -104,3 +104,16 @@ test('the advice for a Restart that was appended to a torn line keeps the Restar
         output: `run:5: an incomplete line is followed by a complete one at column ${cut.toString().length + 1}, as after a crash and a restart; delete only the text before that column\n`,
       })
 })
+
+test('a whole event after a torn line is not taken for a part of a note', async (t) => {
+  const noted = '{"server":"s1","action":"Restart","note":"n"}'
+  for (const text of [
+    `${VIOLATING}{"server":"s2","state":${noted}`,
+    `${VIOLATING}{"server":"s2","note":{"k":1},"sent":[${noted}`,
+    `${ETCD}{"level":"info","note":"n","data":${ETCD_LAST}`,
+  ]) {
+    const { code, output } = await check(text)
+    t.is(code, 2)
+    t.regex(output, /^run:\d+: an incomplete line is followed by a complete one/)
+  }
+})

@@ -1,6 +1,13 @@
 /** Tests etcd logs that other loggers share, or whose events differ from those of etcd-io/raft. */
+import { gzipSync } from 'node:zlib'
 import test from 'ava'
-import { check, ETCD, latin1, withPrefix } from './SavedFiles.ts'
+import { bytesOf, check, ETCD, latin1, VIOLATING, withPrefix } from './SavedFiles.ts'
+
+/** An event of the leader, which has term 2 and commitIndex 3. */
+const LAST = ETCD.replace(/[^]*\n(?=.)/, '')
+const ZEROS = '\0'.repeat(LAST.length)
+
+const inDockerLog = (log: string): string => JSON.stringify({ log, stream: 'stderr' })
 
 test('the lines of other loggers are skipped', async (t) => {
   const clean = await check(ETCD.replace('\n', '\n\n'))
@@ -11,6 +18,10 @@ test('the lines of other loggers are skipped', async (t) => {
     '{"level":"info","key":"café"}',
     'INFO\tapplied\t{"index": 3} in 2 ms',
     '{"tag":"trace","span":7}',
+    '{"level":"info","format":"json"}',
+    '{"level":"info","server":"1","action":"Restart"}',
+    '{"name":"status","nid":"1","role":"StateLeader"}',
+    'applied key \0\0\0\0\0\0\0\x1f',
   ]) {
     t.deepEqual(await check(latin1(ETCD.replace('\n', `\n${other}\n`))), clean, other)
     t.like(await check(latin1(`${other}\n${ETCD}${other}`)), { code: 0 }, other)
@@ -61,10 +72,37 @@ for (const [name, text, cause] of [
     ETCD.replace('InitState', 'initState'),
     /expected InitState.*the unknown event "initState" on line 1 was skipped/,
   ],
+  ["Docker's wrapper", ETCD.replace(/.+/g, inDockerLog), /^run:1: .* inside a string/],
+  ['one wrapped event', ETCD + inDockerLog(LAST), /^run:61: .* inside a string/],
+  [
+    'a quoted event',
+    `${ETCD}level=info msg=${JSON.stringify(LAST)}\n`,
+    /^run:61: .* inside a string/,
+  ],
+  ['one untagged event', ETCD + LAST.replace(',"tag":"trace"', ''), /^run:61: .* without its tag/],
+  ['another tag', ETCD + LAST.replace('"trace"', '"TRACE"'), /^run:61: .* without its tag/],
+  ['an erased event', `${ETCD}${ZEROS}INFO started\n`, /^run:61: zero bytes begin at column 1,/],
+  ['a line of zeros', ETCD.replace('\n', `\n${ZEROS}\n`), /^run:2: zero bytes begin/],
+  ['gzip after text', bytesOf(ETCD, 'INFO bye', gzipSync(LAST)), /^run:61: .* with gzip/],
+  ['a raft-trace after it', ETCD + VIOLATING, /^run:61: the line belongs to a raft-trace/],
+  ['a raft-trace before it', `starting\n${VIOLATING}${ETCD}`, /^run:2: .* a raft-trace/],
+  ['the events of a raft-trace', ETCD + VIOLATING.replace(/.*\n/, ''), /^run:61: .* a raft-trace/],
   ['a long preamble', 'starting\n'.repeat(1001) + ETCD, /at most 1000 precede its first event/],
 ] as const)
   test(`the error for an etcd log with ${name} names that cause`, async (t) => {
     const { code, output } = await check(text)
     t.is(code, 2)
     t.regex(output, cause)
+  })
+
+for (const [name, from, to, rule] of [
+  ['BecomeFollower', '"term":2', '"term":0', /TermMonotonicity/],
+  ['BecomeCandidate', '"term":2', '"term":1', /TermMonotonicity/],
+  ['BecomeFollower', '"vote":"1"', '"vote":"0"', /VoteRetention/],
+  ['Commit', '"commit":3', '"commit":2', /commitIndex-lower/],
+] as const)
+  test(`a last event ${name} with ${to} after ${from} fails the run`, async (t) => {
+    const { code, output } = await check(ETCD + LAST.replace('Replicate', name).replace(from, to))
+    t.is(code, 1)
+    t.regex(output, rule)
   })

@@ -1,7 +1,7 @@
 /** Tests traces and saved runs as users save them. */
 import { gzipSync } from 'node:zlib'
 import test from 'ava'
-import { traceOf } from '../check/RunCheck.ts'
+import { filesOf, RUNS, traceOf } from '../check/RunCheck.ts'
 import {
   bytesOf,
   check,
@@ -73,6 +73,23 @@ test('a seed may be any integer', async (t) => {
   const clean = await check(VIOLATING)
   for (const seed of ['1736069044123456789', '-42', '18446744073709551615'])
     t.deepEqual(await check(VIOLATING.replace('"servers"', `"seed":${seed},"servers"`)), clean)
+})
+
+test('the files of a run must have exactly the same seed', async (t) => {
+  const withSeeds = (digitOf: (k: number) => number) => {
+    const files = Object.entries(filesOf(RUNS.lostVote)).map(
+      ([name, text], k) =>
+        [
+          name,
+          text.replace('"servers"', `"seed":179900000000000000${digitOf(k)},"servers"`),
+        ] as const,
+    )
+    return runOn(Object.fromEntries(files), 'check', ...files.map(([name]) => name))
+  }
+  t.like(await withSeeds(() => 1), { code: 1 })
+  const { code, output } = await withSeeds((k) => k + 1)
+  t.is(code, 2)
+  t.regex(output, /seed is 1799000000000000002 here but 1799000000000000001 in/)
 })
 
 test('a syntax error is shown with its column and the text before it', async (t) => {
