@@ -5,7 +5,7 @@ import { type Lines, linesOf, type NumberedText, type TraceProblem } from '../..
 import type { LogAccess } from '../../trace/etcd/Reader.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { MAX_LINE_LENGTH, openLines, openTrace } from '../../trace/Read.ts'
+import { MAX_LINE_LENGTH, openLines } from '../../trace/Read.ts'
 
 /** An error in the input. */
 export interface InputProblem extends TraceProblem {
@@ -144,7 +144,8 @@ export const decodeSources = async (
     if (source.readLines !== undefined) continue
     const bytes = await readIfShort(source, remaining)
     if (bytes === undefined) continue
-    const trace = await openTrace(replay(bytes.chunks))
+    const open = () => Promise.resolve(E.right(replay(bytes.chunks)))
+    const trace = await openFile({ file: source.file, reserveMemory: source.reserveMemory, open })
     if (E.isLeft(trace)) continue
     const batches: Lines<NumberedLine>[] = []
     for await (const batch of trace.right.batches) batches.push(batch)
