@@ -11,7 +11,8 @@ import { lastIndex } from '../observed/ServerView.ts'
 import { endsInterruptedStep } from '../search/InterruptedStep.ts'
 import { receivedBy } from '../search/Received.ts'
 import type { Obstacle } from './Obstacles.ts'
-import { type OmissionEvidence, OMISSIONS } from './OmittedFields.ts'
+import type { OmissionEvidence } from './OmissionEvidence.ts'
+import { OMISSIONS } from './OmittedFields.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import type { ServerHistory } from './ServerHistory.ts'
 
@@ -27,7 +28,7 @@ export interface FailingLine {
   readonly histories: ReadonlyMap<string, ServerHistory>
 }
 
-interface RunFacts extends Pick<OmissionEvidence, 'claimsPossibleCommits'> {
+interface RunFacts extends Pick<OmissionEvidence, 'claimsPossibleCommits' | 'keepsAcknowledged'> {
   /** True if the options were inferred because the header lists none. */
   readonly isInferred: boolean
 }
@@ -103,7 +104,7 @@ export const omissionAt = (
   failing: readonly FailingLine[],
   { coverage: { fields, actions }, deviations }: ConformanceResult,
   { header, files }: RunFiles,
-  { isInferred, claimsPossibleCommits }: RunFacts,
+  { isInferred, claimsPossibleCommits, keepsAcknowledged }: RunFacts,
 ): Obstacle | undefined => {
   const [first] = failing
   if (first === undefined || failing.some(isSelfEvident) || failing.some(showsWrongCommit))
@@ -133,7 +134,9 @@ export const omissionAt = (
     takes,
     guessesMembership,
     hasSpareServers: isInferred && initialVoters.length < servers.length,
+    voterCount: initialVoters.length,
     claimsPossibleCommits,
+    keepsAcknowledged,
     mayLackResponse,
     isMerged,
     benign: deviations.filter(({ kind }) => kind === 'benign').map(({ name }) => name),

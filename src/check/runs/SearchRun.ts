@@ -24,6 +24,7 @@ import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
 import { createCommitClaims } from './CommitClaims.ts'
 import type { FailingLine } from './Omissions.ts'
+import { createRecoveredLogs } from './RecoveredLogs.ts'
 import { extendHistory, type ServerHistory } from './ServerHistory.ts'
 import { addedFields, createLineCompleter } from './UnchangedVariables.ts'
 import { MAX_RECHECKED_LINES } from './UndeclaredOption.ts'
@@ -76,6 +77,8 @@ export interface RunSearch {
     readonly failing: readonly FailingLine[]
     /** See `CommitClaims`. */
     readonly claimsPossibleCommits: boolean
+    /** See `RecoveredLogs`. */
+    readonly keepsAcknowledged: boolean
   } & SearchDetails
 }
 
@@ -141,6 +144,7 @@ export const createRunSearch = (
   const failing: FailingLine[] = []
   const histories = new Map<string, ServerHistory>()
   const claims = createCommitClaims()
+  const recovered = createRecoveredLogs()
   let explanation: LineExplanation | undefined
   let showsViolation = false
   const onLine = (checked: CheckedLine): void => {
@@ -148,6 +152,7 @@ export const createRunSearch = (
     const hadFailed = knownFailures > 0
     tally.add(checked)
     claims.add(checked)
+    recovered.add(checked)
     options.onChecked?.(checked, () => isUnsent(checker, checked))
     leaders?.add(leadershipStepOf(checked))
     if (checked.number === explain) explanation = explainLine(checked)
@@ -194,6 +199,7 @@ export const createRunSearch = (
       ...(collect.includes('prefix') && { prefix }),
       failing,
       claimsPossibleCommits: claims.arePossible(),
+      keepsAcknowledged: recovered.keepAcknowledged(),
       ...(explanation && { explanation }),
     }),
   }

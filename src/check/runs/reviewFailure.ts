@@ -22,6 +22,7 @@ export const reviewFailure = async (
   {
     failing,
     claimsPossibleCommits,
+    keepsAcknowledged,
     conformance: found,
     ...details
   }: ReturnType<RunSearch['result']>,
@@ -29,7 +30,8 @@ export const reviewFailure = async (
 ) => {
   const [first] = failing
   if (first === undefined) return { ...details, conformance: found }
-  const omission = omissionAt(failing, found, run, { isInferred, claimsPossibleCommits })
+  const facts = { isInferred, claimsPossibleCommits, keepsAcknowledged }
+  const omission = omissionAt(failing, found, run, facts)
   const undeclared = await findUndeclaredOption(run.header, first, omission ? undefined : mayPass)
   const conformance = [obstacle, omission, undeclared?.obstacle].reduce(
     (result, each) => stopAtObstacle(result, run, each, strict),

@@ -85,6 +85,8 @@ const filesIn = (name: string) =>
 
 const [resumedHeader, ...resumedLines] = readLines(`${CASES}/resumed-leader.ndjson`)
 
+const [lostHeader, ...lostLines] = readLines(`${CASES}/received-acknowledgment-lost.ndjson`)
+
 const handles = (server: string, type: string, message: object) =>
   step(server, `Handle${type}`, undefined, { message })
 
@@ -131,6 +133,8 @@ const shrinking = (declared: object, request?: (index: number) => object) => {
 const CORRECT = [
   ['per-server files have responses that look alike', filesIn('merged-commit'), 'matchIndex'],
   ['a crash follows a partial sync', caseNamed('partial-sync-lost'), 'durableIndex'],
+  ['a partial sync is committed', caseNamed('partial-sync-committed'), 'matchIndex'],
+  ['a snapshot is made on demand', caseNamed('snapshot-on-demand'), 'message'],
   ['per-server files have a resumed leader', perServer(resumedHeader, resumedLines), 'message'],
   ['a crash interrupts an append', caseNamed('interrupted-append'), 'entries'],
   ['a server recovers its commitIndex', claimsAfterRestart(1), 'commitIndex'],
@@ -180,6 +184,21 @@ test('requests with entries rule out a membership change, unless a server may jo
 
 const FAULTY = {
   'a crash loses an acknowledged part of a write': caseNamed('partial-sync-acknowledged-lost'),
+  'a crash loses entries whose acknowledgment then arrives': textOf([lostHeader, ...lostLines]),
+  'a crash loses entries whose acknowledgment has arrived': textOf([
+    lostHeader,
+    ...lostLines.slice(0, -2),
+    ...lostLines.slice(-2).toReversed(),
+  ]),
+  'a leader commits more than a partial sync covers': withLastState('partial-sync-committed', {
+    commitIndex: 2,
+  }),
+  'a follower installs more than its leader has applied': withLastState('snapshot-on-demand', {
+    lastLogIndex: 4,
+    commitIndex: 4,
+    lastApplied: 4,
+    snapshot: { lastIncludedIndex: 4, lastIncludedTerm: 1 },
+  }),
   'a leader commits alone, and the options are declared': shrinking({ options: [] }),
   'a leader commits alone, and the voters are fixed': shrinking({ membership: 'fixed' }),
   'a restarted server claims more than it had committed': claimsAfterRestart(2),
