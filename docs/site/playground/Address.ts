@@ -47,13 +47,18 @@ export const runAt = async (
   load: ScenarioLoader,
 ): Promise<Either<string, ScenarioRun>> => {
   if (/^cluster\b/.test(address)) return runOf(address.replace(/;(?! )/g, '\n'))
-  const [, name, steps = Infinity, commands] = COUNTEREXAMPLE.exec(address) ?? []
+  const [, name, steps, commands] = COUNTEREXAMPLE.exec(address) ?? []
   if (name !== undefined) {
     const file = await load(name)
     if (file === undefined) return left(`unknown counterexample ${name}`)
+    const whole = counterexampleOf(name, file)
+    const at = Number(steps ?? whole.length - 1)
+    // The commands were meant for a state that this counterexample does not have.
+    if (commands !== undefined && at >= whole.length)
+      return left(`it names step ${at}, but the run ends at step ${whole.length - 1}`)
     return (commands?.split(';') ?? []).reduce(
       (run, command) => flatMap(run, (before) => runCommand(before, command)),
-      right<string, ScenarioRun>(upTo(counterexampleOf(name, file), Number(steps))),
+      right<string, ScenarioRun>(upTo(whole, at)),
     )
   }
   const scenario = await load(address)

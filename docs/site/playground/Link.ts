@@ -42,7 +42,11 @@ interface LinkParts {
 const WRITTEN = /^step (?<step>\d+)(?::(?<action>\w+))?;(?<address>.*);end$/
 const NAMED_STEP = /^(?<address>\w+\/\w+)@(?<step>\d+)(?::(?<action>\w+))?$/
 
-const splitLink = (text: string): E.Either<string, LinkParts> => {
+/** Matches a link that has a definite end, followed by the punctuation of the sentence that it was in. */
+const PUNCTUATED = /^(step .*;end|\w+\/[\w@:]*\w)[^\w@]+$/
+
+const splitLink = (pasted: string): E.Either<string, LinkParts> => {
+  const text = pasted.replace(PUNCTUATED, '$1')
   const written = WRITTEN.exec(text)
   if (written === null && text.startsWith('step ')) return E.left('its end is missing')
   const { address = text, step, action = null } = (written ?? NAMED_STEP.exec(text))?.groups ?? {}

@@ -54,6 +54,22 @@ test('a link that the page wrote is reported as damaged wherever it is cut off',
     t.is((await openLink(link.slice(0, length), load))._tag, 'Left', link.slice(0, length))
 })
 
+test('the punctuation of a sentence after a complete link is ignored', async (t) => {
+  const written = linkTo(after(healthyCluster(), 'client s1 hi.'))
+  for (const link of [
+    written,
+    '#Commitment/Figure8d',
+    '#break/VotesTwice@8:HandleRequestVoteRequest',
+  ]) {
+    const expected = linkOf(await open(link))
+    for (const end of ['.', ',', ')', ').', ';', '%22', '%E3%80%82'])
+      t.is(linkOf(await open(link + end)), expected)
+  }
+  t.like(submissionsOf((await open('#cluster+s1;timeout+s1;client+s1+hi.')).player.run), [
+    { value: 'hi.' },
+  ])
+})
+
 test('the reason for a damaged link is one line', async (t) => {
   for (const [fragment, left] of Object.entries({
     '#cluster+s1+s2;timeout+s1;timeo': 'invalid command "timeo"',
@@ -61,6 +77,8 @@ test('the reason for a damaged link is one line', async (t) => {
     '#cluster+s1;client+s1+%C3': 'it has an incomplete percent escape',
     '#Commitm': 'unknown scenario Commitm',
     '#Commitment/Figure8d@': 'unknown scenario Commitment/Figure8d@',
+    '#break/VotesTwice@999;crash+s1': 'it names step 999, but the run ends at step 10',
+    '#step+11;break/VotesTwice@11;crash+s1;end': 'it names step 11, but the run ends at step 10',
     '#tour+11': 'the tour has no such step',
   }))
     t.like(await openLink(fragment, load), { left })
@@ -98,6 +116,7 @@ test('a link without a step plays its run from the start', async (t) => {
     '#cluster+s1': 0,
     '#Commitment/Figure8d': 104,
     '#break/VotesTwice@3;crash+s3': 4,
+    '#break/VotesTwice@10;crash+s3': 11,
   })) {
     const { player } = await open(fragment)
     t.like(player, { timeMs: 0, isPlaying: true, isFreeRunning: false })
