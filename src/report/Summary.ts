@@ -48,6 +48,8 @@ export interface UncheckedRuns {
   readonly unusable: readonly InputProblem[]
   /** The names of the runs without events. */
   readonly empty: readonly string[]
+  /** The notes on the entries of directories that were not read. */
+  readonly ignored?: readonly string[]
 }
 
 /** Separates the runs that have a result from the others. If all runs are empty, they are unusable. */
@@ -74,10 +76,12 @@ export interface FirstScreen {
   readonly severity: ResultSeverity
   /** Counts the runs by verdict, as in `2 runs: 1 failed, 1 passed`. Absent for a single run. */
   readonly counts?: string
-  /** The first verdict of the text report. Absent if there are several runs and none has a finding. */
+  /** The first verdict of a single run, or the most serious finding of several runs, if they have one. */
   readonly first?: VerdictLine
   /** The results that `first` must not hide, such as stalls and unusable input. */
   readonly notices: readonly VerdictLine[]
+  /** The first notes on ignored files, any of which may be a failing trace. They do not affect `severity`. */
+  readonly ignored: readonly VerdictLine[]
 }
 
 export interface CheckSummary extends FirstScreen {
@@ -100,6 +104,17 @@ const warningLinesOf = ({ progress }: CheckedRun): readonly VerdictLine[] =>
     headline: warningSection(warning).headline,
   }))
 
+/** Returns the verdicts that stand for a run in a summary. */
+const leadingLinesOf = (run: CheckedRun, isSuite: boolean): readonly VerdictLine[] => {
+  const [first, ...later] = verdictLinesOf(run)
+  if (first?.severity !== 'passed') return first === undefined ? [] : [first]
+  // A report starts with a waived violation, even if the run fails for another reason.
+  const hidden = later.filter(({ severity }) => severity !== 'passed')
+  if (!isSuite) return [first, ...hidden]
+  // A suite lists only findings, so a stalled run appears with its warning and not as a pass.
+  return run.safety.violations.length > 0 ? [{ ...first, severity: 'warning' }, ...hidden] : []
+}
+
 /**
  * Summarizes the runs that were checked together.
  *
@@ -107,7 +122,7 @@ const warningLinesOf = ({ progress }: CheckedRun): readonly VerdictLine[] =>
  */
 export const summarize = (
   checked: readonly ReportedRun[],
-  { unusable, empty }: UncheckedRuns,
+  { unusable, empty, ignored = [] }: UncheckedRuns,
   others: readonly VerdictLine[] = [],
 ): CheckSummary => {
   const runs = bySeverity(checked, severityOf)
@@ -117,29 +132,24 @@ export const summarize = (
     ...empty.map(() => 'empty' as const),
   ]
   const isSuite = verdicts.length > 1
-  const leading = runs.slice(0, 1).filter((run) => !isSuite || severityOf(run) !== 'passed')
-  const [headline, ...later] = leading.flatMap(verdictLinesOf)
-  // A report starts with a waived violation, even if the run fails for another reason.
-  const hidden = later.filter(
-    ({ severity }) => headline?.severity === 'passed' && severity !== 'passed',
-  )
-  const problems = unusable.map(problemLineOf)
-  const first = headline ?? problems.shift()
-  const notices = [
-    ...hidden,
-    ...limited(problems, 'unusable run'),
+  const leading = runs.slice(0, 1)
+  const lines = [
+    ...leading.flatMap((run) => leadingLinesOf(run, isSuite)),
+    ...limited(unusable.map(problemLineOf), 'unusable run'),
     ...others,
     ...limited(runs.flatMap(warningLinesOf), 'warning'),
   ]
-  const severities = [
-    ...leading.map(severityOf),
-    ...[first ?? [], notices].flat().map(({ severity }) => severity),
-  ]
+  const [first, ...notices] = isSuite ? bySeverity(lines, ({ severity }) => severity) : lines
+  const severities = [...leading.map(severityOf), ...lines.map(({ severity }) => severity)]
   return {
     runs,
     severity: SEVERITIES.find((each) => severities.includes(each)) ?? 'passed',
     ...(isSuite && { counts: `${plural(verdicts.length, 'run')}: ${showVerdictCounts(verdicts)}` }),
     ...(first && { first }),
     notices,
+    ignored: limited(
+      ignored.map((headline) => ({ severity: 'warning', location: '', headline })),
+      'ignored path',
+    ),
   }
 }

@@ -78,6 +78,19 @@ for (const options of [{}, PHONE])
     t.deepEqual(await violations(page, { within: '.verdict, .finding' }), [])
   })
 
+test('ignored files and unusable input come first, and a stalled run has no tick', async (t) => {
+  const page = await open(t, PHONE)
+  saved('up/sample.ndjson', readFileSync(PASSING))
+  saved('up/BUG.NDJSON', readFileSync(FAILING))
+  await drop(page, join(directory, 'up'))
+  await page.locator('.verdict.passed').waitFor()
+  t.true(await isInView(shown(page, 'up: ignored 1 file')))
+
+  await choose(page, STUCK, PASSING, saved('panic.ndjson', 'panic: x\n'))
+  t.regex(await page.locator('.verdict').innerText(), /^✕ 3 runs: 1 unusable, 2 passed\s+panic/)
+  t.notRegex((await page.locator(':is(.verdict, .finding)').allInnerTexts()).join(), /✓/)
+})
+
 test('gzip and folders can be dropped anywhere, and the headline is that of the command line', async (t) => {
   const page = await open(t)
   const folder = 'traces/monitor/unsafe/deposed-leader-sends-entries'
@@ -124,6 +137,11 @@ test('a long check shows its progress, and ends when it is canceled or replaced'
   const declared = header.replace('{', '{"options":[],')
   const long = saved('long.ndjson', `${[declared, ...terms].join('\n')}\n`)
   const cancel = () => page.getByRole('button', { name: 'Cancel' }).click()
+  await page
+    .locator('input[type=file]')
+    .setInputFiles([saved('a.ndjson', readFileSync(FAILING)), long])
+  await shown(page, /run 2 of 2/).waitFor()
+  t.is(await page.getByRole('progressbar').getAttribute('value'), '0.5')
   await choose(page, PASSING)
   for (const end of [cancel, () => choose(page, FAILING)]) {
     await page.locator('input[type=file]').setInputFiles(long)
@@ -168,6 +186,15 @@ test('the stepper shows conditions for a send whose messages are not logged', as
   t.true((await redTexts(page.locator('.rule'))).includes('1 = 3'))
   await page.locator('.chart button', { hasText: /^22/ }).click()
   await page.locator('.narration .tla', { hasText: /^AppendEntries\(/ }).waitFor()
+})
+
+test('a long name of a deviation wraps on a phone', async (t) => {
+  const page = await open(t, PHONE)
+  await choose(page, 'traces/examples/follower-commits-too-far.ndjson')
+  const headline = page.locator('.finding h3', { hasText: 'commitIndex-higher' })
+  const { x, width } = await headline.boundingBox()
+  t.true(x + width < PHONE.viewport.width)
+  t.is(await overflow(page), 0)
 })
 
 test('long server names get readable labels that differ', async (t) => {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import test from 'ava'
+import { element } from '../../src/report/Markup.ts'
 import { showVerdictLine } from '../../src/report/Summary.ts'
 import { checkFiles, RUNS, traceOf } from '../cli/check/RunCheck.ts'
 import { checkOnSite } from '../site/dropATrace/checkOnSite.ts'
@@ -15,30 +16,48 @@ const TRACES = {
   empty: traceOf([]),
 }
 
-for (const [names, severity, counts, notices] of [
+for (const [names, severity, counts, start, notices] of [
   [
     ['passed', 'inconclusive', 'failed'],
     'failed',
     '3 runs: 1 failed, 1 inconclusive, 1 passed',
+    'failed',
     [],
   ],
-  [['passed', 'stuck'], 'warning', '2 runs: 2 passed', ['warning']],
+  [['passed', 'stuck'], 'warning', '2 runs: 2 passed', 'stuck', []],
   [
     ['unusable', 'stuck', 'failed'],
     'failed',
     '3 runs: 1 failed, 1 unusable, 1 passed',
+    'failed',
     ['unusable', 'warning'],
   ],
-  [['inconclusive', 'unusable'], 'unusable', '2 runs: 1 unusable, 1 inconclusive', ['unusable']],
+  [
+    ['inconclusive', 'unusable'],
+    'unusable',
+    '2 runs: 1 unusable, 1 inconclusive',
+    'unusable',
+    ['inconclusive'],
+  ],
+  [
+    ['stuck', 'passed', 'unusable'],
+    'unusable',
+    '3 runs: 1 unusable, 2 passed',
+    'unusable',
+    ['warning'],
+  ],
 ] as const)
-  test(`all reports start alike for the runs ${names.join(', ')}`, async (t) => {
+  test(`all reports start with the most serious result of the runs ${names.join(', ')}`, async (t) => {
     const files = Object.fromEntries(names.map((name) => [`${name}.ndjson`, TRACES[name]]))
     const cli = await checkFiles(files, '--separate-runs', '--html', 'run.html')
-    const [first] = cli.stdout.split('\n')
+    const first = (cli.stdout + cli.stderr)
+      .split('\n')
+      .find((line) => line.startsWith(start) && (start !== 'stuck' || line.includes(': warning: ')))
     t.true(cli.stdout.includes(`\n${counts}\n`))
     const { summary } = await checkOnSite(files, [{ option: 'separateRuns' }])
     t.like(summary, { severity, counts })
     t.is(summary.first && showVerdictLine(summary.first), first)
+    t.is(summary.first?.severity, severity)
     t.deepEqual(
       summary.notices.map((notice) => notice.severity),
       [...notices],
@@ -46,7 +65,7 @@ for (const [names, severity, counts, notices] of [
     const page = cli.files.get('run.html') ?? ''
     t.deepEqual(
       /<header class="(\w+)"><p class="counts">(.*?)<\/p><h1[^>]*>(.*?)</.exec(page)?.slice(1),
-      [severity, counts, first],
+      [severity, counts, element('b', {}, first ?? '').markup.slice(3, -4)],
     )
     for (const notice of notices) t.true(page.includes(`<p class="verdict ${notice}">`))
   })
@@ -58,6 +77,7 @@ test('an empty run is tolerated beside another, but not if all runs are empty', 
     severity: 'passed',
     counts: '2 runs: 1 passed, 1 empty',
     notices: [],
+    ignored: [],
   })
   t.is((await checkOnSite({ 'run.ndjson': empty })).summary.severity, 'unusable')
 })
@@ -65,12 +85,12 @@ test('an empty run is tolerated beside another, but not if all runs are empty', 
 test('the summary counts the problems after the first few, and the site lists them', async (t) => {
   const files = Object.fromEntries(['a', 'b', 'c', 'd', 'e', 'f'].map((name) => [name, 'x\n']))
   const { summary, problems } = await checkOnSite(files)
-  t.is(summary.notices.at(-1)?.headline, 'and 2 more unusable runs')
-  t.like(problems, [{ location: 'e:1' }, { location: 'f:1' }])
+  t.is(summary.notices.at(-1)?.headline, 'and 3 more unusable runs')
+  t.like(problems, [{ location: 'd:1' }, { location: 'e:1' }, { location: 'f:1' }])
 })
 
 test('the site reads a folder by the rules of the command line', async (t) => {
-  const { summary, notes } = await checkOnSite({
+  const { summary } = await checkOnSite({
     'runs/a/run.ndjson.gz': gzipSync(TRACES.failed),
     'runs/b/run.ndjson': TRACES.passed,
     'runs/b/run.ndjson.gz': gzipSync(TRACES.passed),
@@ -79,7 +99,7 @@ test('the site reads a folder by the rules of the command line', async (t) => {
   })
   t.is(summary.counts, '2 runs: 1 failed, 1 passed')
   t.deepEqual(
-    notes.map((note) => note.split(':')[0]),
+    summary.ignored.map(({ headline }) => headline.split(':')[0]),
     ['runs/.old', 'runs/b/run.ndjson.gz', 'runs'],
   )
   const { first } = (await checkOnSite({ 'runs/notes.txt': '' })).summary
@@ -92,4 +112,28 @@ test('a failed run keeps its steps on the site, however many passing runs preced
   const { runs } = await checkOnSite(files, [{ option: 'separateRuns' }])
   t.deepEqual([runs[0]?.file, runs[0]?.recent !== undefined], ['failed.ndjson', true])
   t.is(runs.at(-1)?.recent, undefined)
+})
+
+test('the summary counts the ignored paths after the first few, and the site lists them', async (t) => {
+  const hidden = ['a', 'b', 'c', 'd'].map((name) => [`runs/.${name}.ndjson`, ''] as const)
+  const { summary, notes } = await checkOnSite({
+    ...Object.fromEntries(hidden),
+    'runs/run.ndjson': TRACES.passed,
+  })
+  t.is(summary.ignored.at(-1)?.headline, 'and 1 more ignored path')
+  t.deepEqual(
+    notes.map((note) => note.split(':')[0]),
+    ['runs/.d.ndjson'],
+  )
+})
+
+test('a waived violation is a warning in the summary of several runs', async (t) => {
+  const waived = readFileSync('traces/examples/old-term-committed.ndjson', 'utf8')
+  const { summary } = await checkOnSite({ 'a/run.ndjson': TRACES.passed, 'b/run.ndjson': waived }, [
+    { option: 'waive', names: ['CommitOwnTerm'] },
+  ])
+  t.deepEqual(
+    [summary.first, ...summary.notices].map((line) => line?.severity),
+    ['failed', 'warning'],
+  )
 })

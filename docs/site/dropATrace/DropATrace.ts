@@ -51,7 +51,11 @@ const button = (label: string, onClick: () => void): VNode =>
 
 const renderProgress = (progress: CheckProgress | undefined, cancel: () => void): VNode =>
   h('div', { class: 'checking' }, [
-    h('progress', { 'aria-label': 'Progress of the check' }),
+    h('progress', {
+      'aria-label': 'Progress of the check',
+      // The length of a single run is unknown until its end.
+      ...(progress && progress.runs > 1 && { value: progress.finishedRuns / progress.runs }),
+    }),
     button('Cancel', cancel),
     h('span', progress && showProgress(progress)),
   ])

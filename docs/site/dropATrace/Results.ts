@@ -6,7 +6,7 @@ import type { FirstScreen, VerdictLine } from '../../../src/report/Summary.ts'
 import type { DisplayedCheck } from '../worker/check.ts'
 import type { SerializedRun } from '../worker/Client.ts'
 import { type AdviceButton, withButtons } from './Advice.ts'
-import { findingsOf, type Paragraph, type TraceFinding } from './Findings.ts'
+import { findingsOf, type Headline, type Paragraph, type TraceFinding } from './Findings.ts'
 import { RunView } from './RunView.ts'
 
 type FollowAdvice = (advice: AdviceButton) => void
@@ -25,9 +25,9 @@ const renderText = (text: string, follow: FollowAdvice): readonly (string | VNod
     return h('button', { type: 'button', onClick }, part.label)
   })
 
-const renderHeadline = (tag: string, { severity, location, headline }: VerdictLine): VNode =>
+const renderHeadline = (tag: string, { severity, location, headline }: Headline): VNode =>
   h('div', { class: ['headline', severity] }, [
-    h(tag, [symbol(severity), capitalized(headline)]),
+    h(tag, [severity !== 'neutral' && symbol(severity), capitalized(headline)]),
     h('span', { class: 'location' }, location),
   ])
 
@@ -62,10 +62,11 @@ const renderParagraph = ({ text, items }: Paragraph, follow: FollowAdvice) => [
     ),
 ]
 
-const renderCondition = ({ text, values, error }: FalseCondition): VNode =>
+const renderCondition = ({ text, values, error, place }: FalseCondition): VNode =>
   h('div', { class: 'false-condition' }, [
     h('div', [h('b', text), error === undefined ? ' is false' : ` cannot be evaluated: ${error}`]),
     ...values.map((value) => h('span', `${value.text} = ${value.shown}`)),
+    place !== undefined && h('div', { class: 'location' }, place),
   ])
 
 const renderFinding = (finding: TraceFinding, hasHeadline: boolean, follow: FollowAdvice) =>
@@ -125,6 +126,9 @@ export const renderResults = (
 ): readonly VNode[] => {
   const continuesSummary = summary.counts === undefined && summary.notices.length === 0
   return [
+    ...summary.ignored.map(({ severity, headline }) =>
+      h('p', { class: ['ignored', severity] }, [symbol(severity), headline]),
+    ),
     renderSummary(summary, follow),
     ...runs.map((run, index) =>
       index === 0

@@ -117,7 +117,9 @@ const StepPanel = defineComponent({
       const { step, marks } = props
       const open = chosen.value || openedAction(step, marks)
       const rule = rules.value.find(({ action }) => action === open)
-      const isBlamed = rule !== undefined && marks.some(({ blamed }) => blamed === rule.action)
+      const isBlamed =
+        rule !== undefined &&
+        marks.some(({ cause, severity }) => cause === rule.action && severity === 'failed')
       return h('div', { class: ['panel narration', { blamed: isBlamed }] }, [
         h('div', { 'aria-live': 'polite' }, [
           h('p', captionOf(step, rule)),

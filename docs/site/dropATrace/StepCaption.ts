@@ -5,8 +5,8 @@ import type { StepMark } from '../../../src/report/run/StepMarks.ts'
 export const stepLabel = ({ line, server }: RecentStep): string => `Line ${line}, ${server}`
 
 /**
- * Returns the action that the step's findings name. Defaults to the first action that the line names,
- * except that UpdateTerm comes last.
+ * Returns the action with the false condition that the verdict states, or else the action that the step's
+ * findings name. Defaults to the first action that the line names, except that UpdateTerm comes last.
  */
 export const openedAction = (
   { tried, actions }: RecentStep,
@@ -14,7 +14,8 @@ export const openedAction = (
 ): string | undefined => {
   const names: readonly string[] = tried.map(({ action }) => action)
   const others = [...actions, ...names].filter((action) => action !== 'UpdateTerm')
-  return [...marks.flatMap(({ action }) => action ?? []), ...others, ...names].find((action) =>
+  const named = [...marks.map(({ cause }) => cause), ...marks.map(({ action }) => action)]
+  return [...named.flatMap((action) => action ?? []), ...others, ...names].find((action) =>
     names.includes(action),
   )
 }

@@ -59,6 +59,22 @@ const UTILITIES = new Set([
   'Reply',
 ])
 
+/**
+ * The targets that only an option uses. The full specification computes them in every run, but without
+ * reads, for example, `m.readRound > 0` is always false and decides nothing.
+ */
+const OPTION_OF_TARGET = new Map([
+  ["readAcks'", 'ReadIndex'],
+  ['readRound', 'ReadIndex'],
+  ['BackOff', 'ConflictHint'],
+])
+
+/** Specialized Raft defines no options, and has only the targets that it uses. */
+const isUnused = (target: string, { spec }: ConditionScope): boolean => {
+  const option = OPTION_OF_TARGET.get(target) ?? ''
+  return spec.specification.definitions.has(option) && spec.evaluate(option, []) === false
+}
+
 const branchesInExcept = (
   { base, clauses }: Expr & { readonly kind: 'Except' },
   scope: ConditionScope,
@@ -80,6 +96,7 @@ const branchesInExcept = (
 const branchesIn = (expr: Expr, scope: ConditionScope, target: string): readonly Condition[] => {
   // Under a quantifier or in a function constructor, a condition has no single value.
   if ('bounds' in expr || 'bound' in expr) return []
+  if (isUnused(target, scope)) return []
   if (expr.kind === 'Let') return branchesIn(...bodyOf(expr, scope), target)
   if (expr.kind === 'Except') return branchesInExcept(expr, scope, target)
   if (expr.kind === 'Record')

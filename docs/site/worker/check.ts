@@ -70,7 +70,7 @@ export interface DisplayedCheck<Run = DisplayedRun> {
   readonly runs: readonly Run[]
   /** The problems that the summary only counts. */
   readonly problems: readonly VerdictLine[]
-  /** The files and runs that were ignored. */
+  /** The empty runs, and the ignored files that the summary only counts. */
   readonly notes: readonly string[]
 }
 
@@ -177,7 +177,8 @@ export const check = async (
   const notes: string[] = []
   const results = await checkAll(request, onProgress, (note) => notes.push(note))
   const [checked, unchecked] = partitionRuns(results)
-  const { runs, first, notices, ...summary } = summarize(checked, unchecked)
+  const { runs, ...summary } = summarize(checked, { ...unchecked, ignored: notes })
+  const { first, notices, ignored } = summary
   const stated = [first ?? [], notices].flat()
   const isStated = ({ location, headline }: VerdictLine): boolean =>
     stated.some((line) => line.location === location && line.headline === headline)
@@ -186,12 +187,15 @@ export const check = async (
       ...summary,
       ...(first && { first: sanitized(first) }),
       notices: notices.map(sanitized),
+      ignored: ignored.map(sanitized),
     },
     runs: runs.map(runOf),
     problems: unchecked.unusable
       .map(problemLineOf)
       .filter((line) => !isStated(line))
       .map(sanitized),
-    notes: [...unchecked.empty.map(showEmptyRun), ...notes].map(sanitizeLine),
+    notes: [...unchecked.empty.map(showEmptyRun), ...notes]
+      .filter((note) => !ignored.some(({ headline }) => headline === note))
+      .map(sanitizeLine),
   }
 }

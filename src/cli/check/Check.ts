@@ -1,5 +1,6 @@
 /** The `check` command, which validates traces against the TLA+ specification. */
 import { Option } from 'commander'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { MAX_PREFIX_LINES } from '../../check/runs/SearchRun.ts'
 import { defaultLimits } from '../../check/state/CheckerState.ts'
 import type { Verdict } from '../../check/Verdict.ts'
@@ -19,10 +20,10 @@ import {
   subcommand,
   type Subcommand,
 } from '../Subcommand.ts'
-import { runsArgument } from '../TraceFiles.ts'
+import { findTraces, runsArgument } from '../TraceFiles.ts'
 import { checkEach, type CheckFilesOptions } from './checkEach.ts'
 import { htmlOption, junitOption, type ReportOptions, writeReports } from './CheckReports.ts'
-import { prepareOutputs } from './prepareOutputs.ts'
+import { notingRemovedReports, prepareOutputs } from './prepareOutputs.ts'
 
 type CheckOptions = CheckFilesOptions & ReportOptions
 
@@ -33,14 +34,20 @@ export const VERDICT_CODES: Readonly<Record<Verdict, ExitCode>> = {
   inconclusive: EXIT_INCONCLUSIVE,
 }
 
-/** Checks Raft traces, prints the results, writes any reports, and returns the exit code. */
-export const runCheck = async (
+/** Returns the notes on the entries of directories that a check ignores. */
+const findIgnored = async (io: Io, paths: readonly string[]): Promise<readonly string[]> =>
+  RA.rights(await Promise.all(paths.map((path) => findTraces(io, path)))).flatMap(
+    ({ notes }) => notes,
+  )
+
+const checkAndReport = async (
   files: readonly string[],
   options: CheckOptions,
   io: Io,
 ): Promise<ExitCode> => {
   const problem = await prepareOutputs(io, files, options)
   if (problem !== undefined) return reportProblem(io, options, problem)
+  const ignored = options.html === undefined ? [] : await findIgnored(io, files)
   const collect = [
     ...(options.html === undefined ? [] : (['recent'] as const)),
     ...(options.cause === undefined ? [] : (['prefix'] as const)),
@@ -56,7 +63,8 @@ export const runCheck = async (
       `${at === undefined ? run : `${at.file}:${at.line}`}: safety: violates ${rule} (still checking)`,
     toJson: checkedRunToJson,
     summarize: (results) => {
-      const suite = suiteReport(...partitionRuns(results), options)
+      const [runs, unchecked] = partitionRuns(results)
+      const suite = suiteReport(runs, { ...unchecked, ignored }, options)
       return {
         text: suite.text,
         json: suite.unmet === undefined ? [] : [suite.unmet.json],
@@ -66,6 +74,13 @@ export const runCheck = async (
     },
   })
 }
+
+/** Checks Raft traces, prints the results, writes any reports, and returns the exit code. */
+export const runCheck = (
+  files: readonly string[],
+  options: CheckOptions,
+  io: Io,
+): Promise<ExitCode> => notingRemovedReports(io, options, () => checkAndReport(files, options, io))
 
 const safetyOnlyOption = (): Option =>
   new Option(

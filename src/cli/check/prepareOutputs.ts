@@ -66,6 +66,22 @@ export const prepareOutputs = async (
   return first
 }
 
+/** Runs `action`, and then prints a note for each old report that it removed and did not replace. */
+export const notingRemovedReports = async <A>(
+  io: Io,
+  { junit, html }: Partial<Record<'junit' | 'html', string>>,
+  action: () => Promise<A>,
+): Promise<A> => {
+  const existing: string[] = []
+  for (const file of new Set([junit, html]))
+    if (file !== undefined && (await io.isFile(file))) existing.push(file)
+  const result = await action()
+  for (const file of existing)
+    if (!(await io.isFile(file)))
+      io.stderr([`${file}: removed the earlier report, so that it is not mistaken for this result`])
+  return result
+}
+
 /**
  * Removes the old reports that an invalid command line names. The arguments are parsed again, because
  * Commander stops at the first error, and so never reads the path in `--require Typo --junit raft.xml`.
@@ -77,8 +93,9 @@ export const removeOldReports = async (io: Io, args: readonly string[]): Promise
     strict: false,
   })
   const { junit, html } = values
-  await prepareOutputs(io, positionals, {
+  const reports = {
     ...(typeof junit === 'string' && { junit }),
     ...(typeof html === 'string' && { html }),
-  })
+  }
+  await notingRemovedReports(io, reports, () => prepareOutputs(io, positionals, reports))
 }

@@ -1,18 +1,18 @@
 /** Finds the false conditions that lead the HTML report and the in-browser checker's result. */
 import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
-import { deviationNamesOf } from '../../check/deviations/DeviationNames.ts'
+import { actionOf, deviationNamesOf } from '../../check/deviations/DeviationNames.ts'
 import type { FieldDifference } from '../../check/observed/Observation.ts'
-import type { Reason } from '../../check/reasons/Divergence.ts'
+import type { Divergence, Reason } from '../../check/reasons/Divergence.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { locate } from '../../check/runs/PerServerRun.ts'
 import { isWaived } from '../../check/Verdict.ts'
 import { sectionOf } from '../../mapping/Sections.ts'
 import { type ExplainedConjunct, showSpan } from '../../tla/Embedding.ts'
-import { falseConjunctOf } from '../Divergence.ts'
+import { disabledCauseOf } from '../Divergence.ts'
 import { abbreviate } from '../Format.ts'
 
 export interface FalseCondition extends Omit<ExplainedConjunct, 'span'> {
-  /** The condition's location in the specification, if it is a formula there. */
+  /** Names the condition's action and its location in the specification, if it is a formula there. */
   readonly place?: string
 }
 
@@ -29,14 +29,15 @@ const equationOf = ({
   values: [{ text: element, shown: observed }],
 })
 
+/** The server names do not count toward this limit, so that they cannot hide the other fields. */
 const MAX_MESSAGE_CHARS = 200
 
 /** Returns the false condition for a message that was received but never sent. */
 const unsentOf = (reason: Reason): readonly FalseCondition[] => {
   if (reason._tag !== 'NeverSent') return []
-  const values = [
-    { text: 'm', shown: abbreviate(JSON.stringify(reason.message), MAX_MESSAGE_CHARS) },
-  ]
+  const { source = '', dest = '' } = reason.message
+  const max = MAX_MESSAGE_CHARS + source.length + dest.length
+  const values = [{ text: 'm', shown: abbreviate(JSON.stringify(reason.message), max) }]
   return [{ text: 'm \\in DOMAIN messages', values }]
 }
 
@@ -54,24 +55,33 @@ export const reasonFor = ({
   return { ...reason, differences }
 }
 
-const conjunctsOf = (deviation: DeviationGroup): readonly ExplainedConjunct[] => {
-  const reason = reasonFor(deviation)
-  if (reason === undefined || deviation.divergence === undefined) return []
-  if ('conjuncts' in reason) return reason.conjuncts
-  if ('because' in reason) return reason.because
-  const conjunct = falseConjunctOf(deviation.divergence, reason)
-  return conjunct === undefined ? [] : [conjunct]
+/** Returns the action whose false conjuncts rule out the logged step, if there is one. */
+export const falseActionOf = (
+  divergence: Divergence,
+  reason: Reason,
+): { readonly action: string; readonly conjuncts: readonly ExplainedConjunct[] } | undefined => {
+  if (reason._tag === 'SendsOther' && reason.because.length > 0)
+    return { action: actionOf(reason.action), conjuncts: reason.because }
+  const cause = disabledCauseOf(divergence, reason)
+  if (cause === undefined) return undefined
+  const conjuncts = cause === reason ? cause.conjuncts : cause.conjuncts.slice(0, 1)
+  return { action: actionOf(cause.action), conjuncts }
 }
 
-const withPlace = ({ span, ...rest }: ExplainedConjunct): FalseCondition => ({
-  ...rest,
-  place: `${showSpan(span)}${sectionOf(span.file)}`,
-})
+const conjunctsOf = (deviation: DeviationGroup): readonly FalseCondition[] => {
+  const reason = reasonFor(deviation)
+  const cause = reason && deviation.divergence && falseActionOf(deviation.divergence, reason)
+  if (cause === undefined) return []
+  return cause.conjuncts.map(({ span, ...rest }) => ({
+    ...rest,
+    place: `A condition of ${cause.action}, at ${showSpan(span)}${sectionOf(span.file)}`,
+  }))
+}
 
 /**
  * Returns the conditions that are false at a run's most serious finding. It prefers the conjuncts of
- * an action, then the expected values of fields, then the violated safety rule, and finally the
- * condition that a received message was sent.
+ * an action, then the violated safety rule, then the expected values of fields, and finally the
+ * condition that a received message was sent. Below a violation, `commitIndex = 0` would read as its rule.
  */
 export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[] => {
   const { safety, conformance, policy, run } = checked
@@ -87,7 +97,7 @@ export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[
   const reasons = [...new Set(causes.flatMap((each) => reasonFor(each) ?? []))]
   const differences = reasons.flatMap((each) => ('differences' in each ? each.differences : []))
   const rule = violation ? [{ text: violation.rule, values: [] }] : []
-  const conjuncts = causes.map((each) => conjunctsOf(each).map(withPlace))
-  const candidates = [...conjuncts, differences.map(equationOf), rule, reasons.flatMap(unsentOf)]
+  const conjuncts = causes.map(conjunctsOf)
+  const candidates = [...conjuncts, rule, differences.map(equationOf), reasons.flatMap(unsentOf)]
   return candidates.find(({ length }) => length > 0) ?? []
 }

@@ -136,10 +136,10 @@ const LEGEND =
  */
 const header = (
   trace: ReportedRun,
-  { severity, counts, first, notices }: FirstScreen,
+  { severity, counts, first, notices, ignored }: FirstScreen,
   failure: Markup | undefined,
 ): Markup => {
-  const lines = [first ?? [], notices, verdictLinesOf(trace)].flat()
+  const lines = [first ?? [], ignored, notices, verdictLinesOf(trace)].flat()
   const texts = lines.map(showVerdictLine)
   const verdict = (line: VerdictLine): Markup =>
     element(

@@ -2,20 +2,19 @@
 import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
 import { actionOf, mainAction } from '../../check/deviations/DeviationNames.ts'
 import { describe, isSafeDeviation } from '../../check/principles/Deviations.ts'
-import type { Divergence, Reason } from '../../check/reasons/Divergence.ts'
+import type { Reason } from '../../check/reasons/Divergence.ts'
 import type { RecentHistory, RecentStep } from '../../check/RecentHistory.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { locate } from '../../check/runs/PerServerRun.ts'
 import { isWaived } from '../../check/Verdict.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { sectionsOf } from '../Check.ts'
-import { disabledCauseOf } from '../Divergence.ts'
 import { describeDeviation, showBrokenRule } from '../DivergenceSummary.ts'
 import { showLoggingMistake } from '../LoggingMistakes.ts'
 import { warningSection } from '../Progress.ts'
 import { mostSeriousFirst } from '../ReportSection.ts'
 import { bySeverity, type ResultSeverity } from '../Severity.ts'
-import { reasonFor } from './FalseCondition.ts'
+import { falseActionOf, reasonFor } from './FalseCondition.ts'
 
 /** A finding at one step. A benign or accepted deviation has the severity `passed`. */
 export interface StepMark {
@@ -24,8 +23,8 @@ export interface StepMark {
   readonly sentences: readonly string[]
   /** The action that the finding names. */
   readonly action?: string | undefined
-  /** The action with a false condition that makes the step fail. */
-  readonly blamed?: string | undefined
+  /** The action with the false condition that explains the finding. It may be another than `action`. */
+  readonly cause?: string | undefined
 }
 
 export interface MarkedSteps {
@@ -41,12 +40,6 @@ const isAt = ({ run }: CheckedRun, step: RecentStep, at: TraceLocation | undefin
 const namedAction = (reason: Reason): string | undefined => {
   if ('action' in reason) return actionOf(reason.action)
   return 'actions' in reason ? mainAction(reason.actions) : undefined
-}
-
-const blamedAction = (divergence: Divergence, reason: Reason): string | undefined => {
-  const rejects = reason._tag === 'SendsOther' && reason.because.length > 0
-  const cause = rejects ? reason : disabledCauseOf(divergence, reason)
-  return cause && actionOf(cause.action)
 }
 
 const deviationMark = (
@@ -66,7 +59,7 @@ const deviationMark = (
     headline,
     sentences: [describeDeviation(server, reason, divergence.reasons), ...showBrokenRule(reason)],
     action: namedAction(reason),
-    blamed: fails ? blamedAction(divergence, reason) : undefined,
+    cause: falseActionOf(divergence, reason)?.action,
   }
 }
 

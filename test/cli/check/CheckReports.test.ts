@@ -1,6 +1,7 @@
 import { left } from 'fp-ts/lib/Either.js'
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
+import { memoryIo } from '../memoryIo.ts'
 import { specIo } from '../specIo.ts'
 import { checkText, RUNS, traceOf } from './RunCheck.ts'
 
@@ -115,6 +116,38 @@ test('--html reports an error and writes no page if no trace can be checked', as
   t.is(await main(['check', 'no.ndjson', '--html', 'run.html'], memory.io), 2)
   t.regex(memory.stderr(), /run\.html: not written because no trace could be checked\n$/)
   t.false(memory.files.has('run.html'))
+})
+
+test('--html states the ignored files of a directory below the verdict', async (t) => {
+  const trace = traceOf(RUNS.conforming)
+  const memory = memoryIo({ 'up/run.ndjson': trace, 'up/BUG.NDJSON': trace })
+  t.is(await main(['check', 'up', '--html', 'run.html'], memory.io), 0)
+  t.regex(
+    memory.files.get('run.html') ?? '',
+    /<\/h1><p class="verdict warning">up: ignored 1 file /,
+  )
+})
+
+test('a check says so if it removes an earlier report and writes no new one', async (t) => {
+  const memory = specIo({ 'run.ndjson': traceOf(RUNS.conforming) })
+  const notesOf = async (...args: readonly string[]) => {
+    const { length } = memory.stderr()
+    await main(['check', ...args, '--html', 'run.html'], memory.io)
+    return (
+      memory
+        .stderr()
+        .slice(length)
+        .match(/^run\.html: removed the earlier report/gm)?.length ?? 0
+    )
+  }
+  for (const args of [
+    ['typo.ndjson'],
+    ['run.ndjson', '--typo'],
+    ['run.ndjson', '--cause', 'a.gz'],
+  ]) {
+    t.deepEqual([await notesOf('run.ndjson'), await notesOf('run.ndjson')], [0, 0])
+    t.deepEqual([await notesOf(...args), await notesOf(...args)], [1, 0], args.join(' '))
+  }
 })
 
 const NO_VIOLATION = 'safety: no violation found in 4 events'

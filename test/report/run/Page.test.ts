@@ -100,7 +100,7 @@ test('the failing step shows the violation in its row and the false conjunct in 
   t.deepEqual(textsOf(page, 'false'), ['TermAt(i, N) = currentTerm[i]'])
   t.regex(
     textsOf(page, 'place').join(),
-    /^spec\/Commitment\.tla:\d+:\d+ \(sections 5\.3 and 5\.4\.2 of the paper\)$/,
+    /^A condition of AdvanceCommitIndex, at spec\/Commitment\.tla:\d+:\d+ \(sections 5\.3 and 5\.4\.2 of the paper\)$/,
   )
   t.notRegex(page, /not shown/)
   t.regex(pageOf(FIGURE_8, recent), /20 other steps are not shown\./)
@@ -296,11 +296,31 @@ test('a violated rule takes precedence over a message that was never sent', asyn
   t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), ['TermMonotonicity'])
 })
 
+test("a violation does not lead with a deviation's expected value, which would read as its rule", async (t) => {
+  const page = await pageOfTrace(example('follower-commits-too-far'))
+  t.deepEqual(textsOf(page, 'false'), ['StateMachineSafety'])
+})
+
+test('long server names do not hide the values in the evidence or in a message', async (t) => {
+  const suffix = '.raft-headless.production-eu-west-1.svc.cluster.local:2380'.repeat(2)
+  const message = { type: 'RequestVoteRequest', source: 's1', term: 1 }
+  for (const [trace, className] of [
+    [example('follower-commits-too-far'), 'reason'],
+    [traceOf([{ server: 's2', message }]), 'value'],
+  ] as const) {
+    const page = await pageOfTrace(trace.replace(/"(s\d)"/g, `"$1${suffix}"`))
+    t.is(
+      textsOf(page, className)[0]?.replaceAll(suffix, ''),
+      textsOf(await pageOfTrace(trace), className)[0] ?? '',
+    )
+  }
+})
+
 test('a long message that was never sent is abbreviated', async (t) => {
   const entries = Array.from({ length: 64 }, () => ({ term: 1, value: 'x' }))
   const message = { type: 'AppendEntriesRequest', source: 's1', term: 1, entries }
   const [value = ''] = textsOf(await pageOfTrace(traceOf([{ server: 's2', message }])), 'value')
-  t.regex(value.replaceAll('&quot;', '"'), /^m = .{196} \.\.\.$/)
+  t.regex(value.replaceAll('&quot;', '"'), /^m = .{200} \.\.\.$/)
 })
 
 test('an expectation in words is not shown as an equation', async (t) => {

@@ -18,10 +18,23 @@ test('every section keeps its explanation if none has failed', (t) => {
   const body = ['One:', '  a', '  b', 'Two.']
   const section = { severity: 'passed', location: 'run.ndjson', headline: '', body } as const
   t.deepEqual(
-    findingsOf({ sections: [section, section], warnings: [], conditions: [] })[1]?.paragraphs,
+    findingsOf({
+      severity: 'passed',
+      sections: [section, section],
+      warnings: [],
+      conditions: [],
+    })[1]?.paragraphs,
     [
       { text: 'One:', items: ['a', 'b'] },
       { text: 'Two.', items: [] },
     ],
+  )
+})
+
+test('no finding of a stalled run is shown as a pass', async (t) => {
+  const run = await drawnRunOf(readFileSync('traces/progress/same-batch-stuck.ndjson', 'utf8'))
+  t.deepEqual(
+    findingsOf(run).map(({ severity }) => severity),
+    ['warning', 'neutral', 'neutral'],
   )
 })

@@ -28,11 +28,12 @@ const assertStepsExplainVerdict = (t: ExecutionContext, run: DisplayedRun): void
   const [step, here = []] = [recent?.steps[failing ?? -1], marks[failing ?? -1]]
   t.is(here[0]?.headline, sections[0]?.headline)
   if (recent === undefined || step === undefined || failing === undefined) return
-  const named = here.find(({ action }) => action !== undefined)?.action
+  const stated = /^A condition of (\w+)/.exec(conditions[0]?.place ?? '')?.[1]
+  const named = stated ?? here.find(({ action }) => action !== undefined)?.action
   if (named !== undefined) t.is(openedAction(step, here), named)
   // An action is shown in red only if it has the false condition that the verdict states.
   for (const [k, { action }] of step.tried.entries())
-    if (here.some(({ blamed }) => blamed === action)) {
+    if (here.some(({ cause }) => cause === action)) {
       const explanation = JSON.stringify(explainAction(recent.attempt(failing, k)))
       t.true(explanation.includes('"holds":false') && conditions.length > 0, action)
     }
