@@ -15,14 +15,15 @@ import type { LineLocation, LineOrder } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
 import { isAccepted } from '../deviations/Acceptance.ts'
 import { LOG_MAY_END_EARLY } from '../merge/EndedLogs.ts'
-import { createEarlyLineTracker, type EarlyLine, reliesOnOrder } from './EarlyLines.ts'
+import { receivedBy } from '../search/Received.ts'
+import { doubtfulLine, type EarlyLine, reliesOnOrder } from './EarlyLines.ts'
 import { createMessageBalance } from './MessageBalance.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import type { FeedOptions } from './runCheckers.ts'
 import type { RunSearch } from './SearchRun.ts'
 import { isGroupedByServer, splitByServer } from './SharedFile.ts'
 import { createShownSends, mayAwaitWrite } from './ShownSends.ts'
-import { scanLines } from './TraceSources.ts'
+import { scanLines, type TraceSource } from './TraceSources.ts'
 
 type OnChecked = NonNullable<FeedOptions['onChecked']>
 
@@ -47,6 +48,12 @@ const troubleTest = ({ header }: RunFiles, { strict }: FeedOptions) => {
 /** The number of failing lines after which a trial merge gives up. Each of them can cost many backtracks. */
 const MAX_TRIAL_FAILURES = 10
 
+/**
+ * The number of choices between servers after which the trial merge of a grouped file gives up, and the file is
+ * reordered. Lines that name no message match in so many orders that a whole merge can take minutes.
+ */
+const MAX_GROUPED_CHOICES = 20
+
 /** The lines that a trial merge tries to match, with their servers. */
 type Suspects = ReadonlyMap<number, string>
 
@@ -54,19 +61,20 @@ type Suspects = ReadonlyMap<number, string>
  * Merges the servers' lines until one of the suspects matches, and returns that line. Returns 'unknown' if the
  * merge stops at a limit before that.
  *
- * @param onAssumed if given, takes the suspects whose send no later line shows. The merge goes on if it returns false.
+ * @param onAssumed if given, takes the suspects whose send no later line shows. The merge goes on after them.
  */
 const trialMerge = async (
   run: RunFiles,
   suspects: Suspects,
   isTrouble: (checked: CheckedLine) => boolean,
   newSearch: SearchFactory,
-  onAssumed?: (checked: CheckedLine) => boolean,
+  onAssumed?: (checked: CheckedLine) => void,
+  maxChoices = Infinity,
 ): Promise<LineLocation | 'unknown' | undefined> => {
   let outcome: LineLocation | 'unknown' | undefined
   const remaining = new Set(suspects.keys())
   const shown = createShownSends(run.header)
-  let [failures, isOver] = [0, false]
+  let [failures, choices, isOver] = [0, 0, false]
   const search = await newSearch('per-server', (checked, isUnsent) => {
     const { line, number, divergence, stop } = checked
     if (isOver) return
@@ -74,8 +82,8 @@ const trialMerge = async (
     const [earliest = Infinity] = remaining
     const fails = isTrouble(checked)
     if (fails) failures++
-    else if (isSuspect && (onAssumed === undefined || shown.follow(checked) || onAssumed(checked)))
-      outcome = { server: line.server, line: number }
+    else if (isSuspect && onAssumed !== undefined && !shown.follow(checked)) onAssumed(checked)
+    else if (isSuspect) outcome = { server: line.server, line: number }
     shown.add(checked)
     if (stop !== undefined && stop.reason !== LOG_MAY_END_EARLY.reason) outcome = 'unknown'
     // A blocked merge blames one of the waiting lines and goes on. An earlier suspect may then match only
@@ -95,10 +103,10 @@ const trialMerge = async (
       next: async () => (isOver ? undefined : ((await lines.next()).value ?? undefined)),
     })),
     undefined,
-    () => isOver,
+    () => isOver || ++choices > maxChoices,
   )
   for (const { lines } of logs) await lines.return()
-  return outcome
+  return outcome ?? (choices > maxChoices ? 'unknown' : undefined)
 }
 
 /** Watches a search that takes the lines in the order of their file. */
@@ -120,6 +128,11 @@ const guarded = (search: RunSearch, isOpen: () => boolean): RunSearch => ({
   },
 })
 
+const showsReceives = async (source: TraceSource): Promise<boolean> => {
+  for await (const { line } of scanLines(source)) if (receivedBy(line) !== undefined) return true
+  return false
+}
+
 export const watchOrder = (
   run: RunFiles,
   options: FeedOptions & { readonly safetyOnly?: boolean },
@@ -130,16 +143,15 @@ export const watchOrder = (
   // The lines that did not pass since the last examination, and those among them whose message was not sent.
   const [troubled, unsent] = [new Map<number, string>(), new Map<number, string>()]
   const balance = createMessageBalance()
-  const early = createEarlyLineTracker(run.header)
+  let firstTroubled: CheckedLine | undefined
   let hasPaused = false
   let isGrouped: boolean | undefined
   let found: LineLocation | undefined
   let assumed: LineLocation | undefined
 
-  const noteAssumed = ({ line, number }: CheckedLine): boolean => {
+  const noteAssumed = ({ line, number }: CheckedLine): void => {
     if (run.header.order === undefined && !mayAwaitWrite(run.header, line))
       assumed ??= { server: line.server, line: number }
-    return early.foresees(number)
   }
   const findEarlyLine = async (): Promise<LineLocation | undefined> => {
     const [[line, server] = []] = troubled
@@ -151,8 +163,9 @@ export const watchOrder = (
     if (suspects.size === 0) return undefined
     // In a growing file, the send may not have been written yet.
     await options.waitForMore?.()
-    const onAssumed = isGrouped ? undefined : noteAssumed
-    const outcome = await trialMerge(run, suspects, isTrouble, newSearch, onAssumed)
+    const outcome = await (isGrouped
+      ? trialMerge(run, suspects, isTrouble, newSearch, undefined, MAX_GROUPED_CHOICES)
+      : trialMerge(run, suspects, isTrouble, newSearch, noteAssumed))
     if (outcome !== 'unknown') return outcome
     return isGrouped ? { server, line } : undefined
   }
@@ -163,9 +176,8 @@ export const watchOrder = (
   const note: OnChecked = (checked, isUnsent) => {
     // A duplicate also exceeds the count, so the count cannot disprove an order that the header declares.
     const exceedsSends = run.header.order === undefined && balance(checked.line)
-    const fails = isTrouble(checked)
-    early.add(checked, fails)
-    if (!fails) return
+    if (!isTrouble(checked)) return
+    firstTroubled ??= checked
     troubled.set(checked.number, checked.line.server)
     // The search stops at a message that may have been sent before the trace began.
     if (checked.stop !== undefined && run.header.inFlight === 'unknown') return
@@ -181,6 +193,7 @@ export const watchOrder = (
     const evidence = violations.filter(reliesOnOrder).flatMap(({ witness }) => witness)
     if (evidence.length === 0) return
     const last = Math.max(...evidence.map(({ line }) => line))
+    if (!(await showsReceives(source)) && !(await isGroupedByServer(source))) return
     const search = await newSearch('causal', note)
     for await (const numbered of scanLines(source)) {
       if (numbered.number > last || found !== undefined || search.tally.hasStopped()) return
@@ -196,9 +209,8 @@ export const watchOrder = (
       if (options.safetyOnly) await searchEvidence(safety)
       await examine()
       const tried = found ?? (safety.violations.some(reliesOnOrder) ? undefined : assumed)
-      return (
-        tried ?? (isGrouped === true || options.waitForMore ? undefined : early.untried(safety))
-      )
+      if (tried !== undefined || isGrouped === true || options.waitForMore) return tried
+      return firstTroubled && doubtfulLine(run, firstTroubled, safety)
     },
   }
 }

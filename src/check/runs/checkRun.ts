@@ -21,7 +21,7 @@ import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
 import { searchHeaderOf } from '../state/PendingReads.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
-import { type EarlyLine, reliesOnOrder, withUnsettledOrder } from './EarlyLines.ts'
+import { type EarlyLine, inEveryOrder, reliesOnOrder, withUnsettledOrder } from './EarlyLines.ts'
 import { headerWithChanges, MEMBERSHIP_FIELDS } from './HiddenChanges.ts'
 import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
 import { missingLines, type Obstacle, type SkippedLine } from './Obstacles.ts'
@@ -292,7 +292,9 @@ const noStateAtLine = ({ files }: RunFiles, early: EarlyLine | undefined): Input
 })
 
 const reorderingOf = (early: EarlyLine | undefined): Pick<CheckedRun, 'reorderedAt'> =>
-  early && !early.isDoubtful ? { reorderedAt: { server: early.server, line: early.line } } : {}
+  early && early.doubt === undefined
+    ? { reorderedAt: { server: early.server, line: early.line } }
+    : {}
 
 /** Examines a split file whose lines wait until they match. Returns undefined if that does not excuse `early`. */
 const examineWaiting = async (split: RunFiles, setup: RunSetup, early: EarlyLine) => {
@@ -300,7 +302,7 @@ const examineWaiting = async (split: RunFiles, setup: RunSetup, early: EarlyLine
   const onChecked: RunOptions['onChecked'] = ({ number, divergence, stop }) => {
     if (number === early.line && (divergence ?? stop) === undefined) matched.add(number)
   }
-  const options = { ...setup.options, safetyOnly: false, followsFile: true, onChecked }
+  const options = { ...setup.options, followsFile: true, onChecked }
   const examined = await examine(split, { ...setup, options })
   if (E.isLeft(examined) || matched.size === 0) return undefined
   const { search, safety } = examined.right
@@ -308,8 +310,13 @@ const examineWaiting = async (split: RunFiles, setup: RunSetup, early: EarlyLine
     search?.tally.firstFailure() !== undefined ||
     safety.violations.some((each) => !isWaived(each, setup.policy))
   // If the servers are faulty in either order, a doubtful line is more likely a bug than misplaced.
-  if (early.isDoubtful && fails) return undefined
-  return setup.options.safetyOnly ? E.right({ ...examined.right, search: undefined }) : examined
+  return fails ? undefined : examined
+}
+
+/** Returns a function that runs only the safety monitor. */
+const monitorOnly = (setup: RunSetup) => async (run: RunFiles) => {
+  const examined = await examine(run, { ...setup, options: { safetyOnly: true } })
+  return E.isRight(examined) ? examined.right.safety : undefined
 }
 
 /** Examines a run as it is, and again as one file per server if its shared file is out of order. */
@@ -317,14 +324,18 @@ const examineInOrder = async (run: RunFiles, setup: RunSetup) => {
   const { options } = setup
   const order = run.files.length === 1 ? watchOrder(run, options, bareSearchOf(setup)) : undefined
   const first = await examine(run, setup, order)
-  const early = E.isRight(first) ? await order?.conclude(first.right.safety) : undefined
-  if (E.isLeft(first) || !(early ?? (await hidesLeadership(run, options)))) return first
+  if (E.isLeft(first)) return first
   const { tornLines, skipped, headers, safety } = first.right
+  const early = await order?.conclude(safety)
+  if (!(early ?? (await hidesLeadership(run, options))))
+    return options.waitForMore
+      ? first
+      : E.right({ ...first.right, ...(await inEveryOrder(run, safety, monitorOnly(setup))) })
   const split = await splitByServer(run)
-  const retried = early?.isUntried ? await examineWaiting(split, setup, early) : undefined
-  if (early?.isUntried && retried === undefined) return first
+  const retried = early?.doubt ? await examineWaiting(split, setup, early) : undefined
+  if (early?.doubt && retried === undefined) return first
   if (options.upTo !== undefined && options.collect?.includes('leadership') === true)
-    return early?.isDoubtful ? first : E.left(noStateAtLine(run, early))
+    return early?.doubt ? first : E.left(noStateAtLine(run, early))
   const second = retried ?? (await examine(split, setup))
   if (E.isLeft(second)) return second
   return E.right({

@@ -145,10 +145,11 @@ test('a later write or a repeated request does not excuse an early acknowledgmen
       }
 })
 
-test('without sent, a response or a foreseen term or entry disproves a declared order', async (t) => {
+test('without sent, a response disproves a declared order, and a request puts it in doubt', async (t) => {
   const trace = declaring(STYLES['no sent'], { order: 'causal' })
-  for (const line of [2, 5, 8, 9])
-    t.like(await checkedRunOf(swapped(trace, line)), { verdict: 'passed', reorderedAt: { line } })
+  t.like(await checkedRunOf(swapped(trace, 9)), { verdict: 'passed', reorderedAt: { line: 9 } })
+  for (const line of [2, 5, 8])
+    t.like(await checkedRunOf(swapped(trace, line)), { verdict: 'inconclusive' })
 })
 
 test('without sent, an early leaderCommit in a declared order is inconclusive', async (t) => {
@@ -163,12 +164,70 @@ test('without sent, an early leaderCommit in a declared order is inconclusive', 
 
 const STATES = REMOVALS.action(REMOVALS.sent(REMOVALS.message(RUN)))
 
-test('a trace of states passes if a line has a term or an entry before its creator', async (t) => {
-  for (const order of [{}, { order: 'real-time' } as const])
-    for (const line of [2, 5, 8]) {
-      const trace = swapped(declaring(STATES, { ...order, options: [] }), line)
-      t.like(await checkedRunOf(trace), { verdict: 'passed', reorderedAt: { line } })
-    }
+test('a follower that has a term or an entry before its leader does not pass', async (t) => {
+  const verdictWith = async (line: number, order: Partial<TraceHeader>) =>
+    (await checkedRunOf(swapped(declaring(STATES, { ...order, options: [] }), line))).verdict
+  const verdictsWith = (order: Partial<TraceHeader>) =>
+    Promise.all([2, 5, 8].map((line) => verdictWith(line, order)))
+  t.deepEqual(await verdictsWith({}), ['inconclusive', 'inconclusive', 'inconclusive'])
+  t.deepEqual(await verdictsWith({ order: 'real-time' }), [
+    'inconclusive',
+    'failed',
+    'inconclusive',
+  ])
+})
+
+/** Server a wins and commits before b's lines are flushed. */
+const BUFFERED = [1, 3, 4, 2, 6, 7, 5, 9, 8].map((k) => STATES[k] as TraceLine)
+const IDLE = { server: 'c', state: { currentTerm: 0, role: 'Follower' } } as const
+
+test('a buffered trace of states is blamed only for what holds in every order', async (t) => {
+  const lines = [HEADER, IDLE, ...BUFFERED]
+  const fixed = { ...HEADER, membership: 'fixed' }
+  const lowersTerm = { server: 'b', state: { currentTerm: 0 } }
+  const commitsAlone = [state('Leader', 3, 2), state('Leader', 3, 3)].map((each) => ({
+    server: 'a',
+    state: each,
+  }))
+  for (const safetyOnly of [false, true]) {
+    const { verdict, explanation } = await checkTrace(textOf(lines), { safetyOnly })
+    t.is(verdict, 'inconclusive', explanation)
+    t.regex(explanation, /declare the true "order" \("causal" or "per-server"\)/)
+    t.notRegex(explanation, /voters|learners/)
+    const blamed = async (...more: readonly object[]) =>
+      findingsOf(await checkedRunOf([fixed, ...lines.slice(1), ...more], { safetyOnly })).violations
+    t.deepEqual(await blamed(lowersTerm), ['TermMonotonicity at 12'])
+    t.deepEqual(await blamed(...commitsAlone), ['CommitQuorum at 13'])
+  }
+})
+
+test('the advice for an unsettled order names only the fields that are missing', async (t) => {
+  const trace = swapped(REMOVALS.action(REMOVALS.message(RUN)), 9)
+  const { explanation } = await checkTrace(textOf(trace.toSpliced(1, 0, { ...IDLE, sent: [] })))
+  t.regex(explanation, /Log "message", or declare/)
+})
+
+test('a long grouped trace of states needs no full search for its safety result', async (t) => {
+  const rounds = Array.from({ length: 40 }, (_, k) => replicate(k + 3)).flat()
+  const states = [...RUN.slice(1), ...rounds].map((line) => ({
+    server: (line as TraceLine).server,
+    state: (line as TraceLine).state,
+  }))
+  const trace = grouped([RUN[0], ...(states as TraceLine[])])
+  let lines = 0
+  const pause = (): undefined => void lines++
+  t.is((await checkedRunOf(trace, { safetyOnly: true, pause })).verdict, 'passed')
+  t.true(lines < states.length / 2, `the search read ${lines} lines`)
+})
+
+test('a membership change does not excuse a leader of three that commits entry 1 alone', async (t) => {
+  const trace = declaring(STATES, { order: 'real-time', complete: ['steps'] })
+    .slice(0, 7)
+    .toSpliced(5, 1)
+  for (const safetyOnly of [false, true])
+    t.deepEqual(findingsOf(await checkedRunOf(trace, { safetyOnly })).violations, [
+      'CommitQuorum at 6',
+    ])
 })
 
 test('an early quorum in a trace of states is inconclusive, and fails in a declared order', async (t) => {
