@@ -6,7 +6,7 @@ import type { Problem } from './Problem.ts'
 /** Describes the files that a command writes, and therefore may replace. */
 export interface OwnOutput {
   /** Completes the sentence "the file exists and is not ...", with what to do about it. */
-  readonly refusal: string
+  readonly rejection: string
   /** Returns true for a replaceable file, given its text from the first character that is not a space. */
   readonly recognizes: (start: string, file: string) => boolean
 }
@@ -27,14 +27,14 @@ const readStart = async (chunks: AsyncIterable<Uint8Array>): Promise<string> => 
 export const findForeignFile = async (
   io: Io,
   files: readonly string[],
-  { refusal, recognizes }: OwnOutput,
+  { rejection, recognizes }: OwnOutput,
 ): Promise<Problem | undefined> => {
   for (const file of files) {
     if (!(await io.isFile(file))) continue
     const opened = await io.openFile(file)
     if (E.isLeft(opened)) return opened.left
     if (!recognizes(await readStart(opened.right), file))
-      return { file, message: `the file exists and is not ${refusal}` }
+      return { file, message: `the file exists and is not ${rejection}` }
   }
   return undefined
 }

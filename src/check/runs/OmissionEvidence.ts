@@ -1,4 +1,4 @@
-/** What a failing line and its run show, and the tests of it that tell whether an omitted field matters. */
+/** The facts about a failing line and its run that tell whether an omitted field matters. */
 import deepEqual from 'deep-eql'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'

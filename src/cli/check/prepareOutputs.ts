@@ -16,7 +16,7 @@ const JUNIT_START =
 const PAGE_START = /^<!doctype html>.*<meta name="generator" content="raft-conformance">/s
 
 const REPORT: OwnOutput = {
-  refusal: 'a report of check; give the report another name',
+  rejection: 'a report of check; give the report another name',
   recognizes: (start, file) =>
     start === ''
       ? !/\.(ndjson|jsonl?)$/.test(file)

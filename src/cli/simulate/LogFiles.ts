@@ -12,7 +12,7 @@ const HISTORY_START = /^\{"client":\d+,"invoke":[\d.]+,"return":(null|[\d.]+),"o
 
 /** The files that `simulate` may replace. */
 export const SIMULATED: OwnOutput = {
-  refusal: 'a trace or history that simulate wrote; remove it or choose another name',
+  rejection: 'a trace or history that simulate wrote; remove it or choose another name',
   recognizes: (start) =>
     start === '' || isSeededTraceOf(SIMULATOR, start) || HISTORY_START.test(start),
 }

@@ -251,8 +251,9 @@ if (existsSync('/dev/full'))
 
 test('a failed write keeps the old file and leaves no temporary file', (t) => {
   const cwd = directory(t)
-  writeFileSync(join(cwd, 'run.ndjson'), 'old')
   const bin = fileURLToPath(runnableUrl('src/cli/bin.ts'))
+  const old = spawnSync(process.execPath, [bin, 'simulate', '--steps', '1']).stdout.toString()
+  writeFileSync(join(cwd, 'run.ndjson'), old)
   // The limit on the size of files makes the write fail with EFBIG. It would truncate coverage data too.
   const script =
     'unset NODE_V8_COVERAGE; ulimit -f 1; exec "$0" "$1" simulate --steps 50 --out run.ndjson'
@@ -262,7 +263,8 @@ test('a failed write keeps the old file and leaves no temporary file', (t) => {
   })
   t.deepEqual([status, stderr], [2, 'run.ndjson: operating system error EFBIG\n'])
   t.deepEqual(readdirSync(cwd), ['run.ndjson'])
-  t.is(readFileSync(join(cwd, 'run.ndjson'), 'utf8'), 'old')
+  t.regex(old, /^\{"format"/)
+  t.is(readFileSync(join(cwd, 'run.ndjson'), 'utf8'), old)
 })
 
 test('realPath resolves symbolic links, even to the directory of a new file', async (t) => {
