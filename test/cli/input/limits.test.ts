@@ -1,6 +1,6 @@
 /** Tests the limits on input, and that the reference states them. */
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,9 +12,6 @@ import { MAX_EVENTS as MAX_REPLAYED_EVENTS } from '../../../src/cli/fuzz/SavedRu
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 import { main } from '../../../src/cli/program.ts'
-import { MAX_SET_SIZE } from '../../../src/tla/compile/Base.ts'
-import * as tla from '../../../src/tla/syntax/Limits.ts'
-import { maximumNumber } from '../../../src/tla/syntax/Literals.ts'
 import { MAX_DEPTH } from '../../../src/trace/Codec.ts'
 import { MAX_ENTRIES, MAX_EVENTS } from '../../../src/trace/etcd/Reader.ts'
 import { MAX_INITIAL_ENTRIES } from '../../../src/trace/etcd/Start.ts'
@@ -22,16 +19,15 @@ import { MAX_SNAPSHOT_INDEX } from '../../../src/trace/Initial.ts'
 import { MAX_INTEGER, MAX_ITEMS } from '../../../src/trace/Observed.ts'
 import { MAX_SERVERS } from '../../../src/trace/RaftTrace.ts'
 import { MAX_LINE_LENGTH, MAX_PREAMBLE_LINES } from '../../../src/trace/Read.ts'
+import { TRACE_LIMITS } from '../../docs/InputLimits.ts'
 import { slowTest } from '../../Sweep.ts'
 import { RUNS, traceOf } from '../check/RunCheck.ts'
 import { specIo } from '../specIo.ts'
 import { check, ETCD } from './SavedFiles.ts'
 
 test('the reference states the limits that the code has', (t) => {
-  const page = readFileSync('docs/reference/input-limits.md', 'utf8').replace(/(?<=\d),/g, '')
-  const rows = [...page.matchAll(/\| ([^|]+) \| (\d+) \|$/gm)]
   t.deepEqual(
-    rows.map(([, quantity, maximum]) => [quantity, Number(maximum)]),
+    TRACE_LIMITS,
     Object.entries({
       'Characters in a line': MAX_LINE_LENGTH,
       Servers: MAX_SERVERS,
@@ -46,16 +42,8 @@ test('the reference states the limits that the code has', (t) => {
       'Entries in all messages of a file': MAX_ENTRIES,
       "Entries at a server's start": MAX_INITIAL_ENTRIES,
       'Lines before the first event': MAX_PREAMBLE_LINES,
-      'Characters in a file': tla.maximumTextLength,
-      'Nesting depth of expressions and sets': tla.maximumDepth,
-      'Nesting depth of brackets': tla.maximumBrackets,
-      'Nesting depth of bulleted lists': tla.maximumJunctions,
-      Modules: tla.maximumModules,
-      'Integer literal in a module': maximumNumber,
-      'Seconds to parse a module': tla.defaultParseTimeoutMs / 1000,
     }),
   )
-  t.true(page.includes(`a set of more than ${MAX_SET_SIZE} elements`))
 })
 
 test('a list of messages or servers is rejected only beyond the limit', async (t) => {
