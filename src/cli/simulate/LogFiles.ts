@@ -1,9 +1,10 @@
 /** Writes a simulated run to one trace file, or to one file per server. */
 import { extname } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { isSeededTraceOf, type OwnOutput } from '../ForeignFile.ts'
+import { findForeignFile, isSeededTraceOf, type OwnOutput } from '../ForeignFile.ts'
 import type { Io, TextSink } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
+import { findSharedOutput } from '../SharedOutput.ts'
 
 /** The implementation that the header of a simulated trace names. */
 export const SIMULATOR = 'raft-conformance'
@@ -11,7 +12,7 @@ export const SIMULATOR = 'raft-conformance'
 const HISTORY_START = /^\{"client":\d+,"invoke":[\d.]+,"return":(null|[\d.]+),"operation":"/
 
 /** The files that `simulate` may replace. */
-export const SIMULATED: OwnOutput = {
+const SIMULATED: OwnOutput = {
   rejection: 'a trace or history that simulate wrote; remove it or choose another name',
   recognizes: (start) =>
     start === '' || isSeededTraceOf(SIMULATOR, start) || HISTORY_START.test(start),
@@ -24,7 +25,7 @@ const serverLogPath = (path: string, server: string): string => {
 }
 
 /** Returns the files of a trace: none without `out`, and one for each of `servers` if they are given. */
-export const tracePaths = (out?: string, servers?: readonly string[]): readonly string[] =>
+const tracePaths = (out?: string, servers?: readonly string[]): readonly string[] =>
   out === undefined ? [] : (servers?.map((id) => serverLogPath(out, id)) ?? [out])
 
 /** The approximate size of each buffered write, in characters. */
@@ -82,4 +83,32 @@ export const withFiles = async <A>(
   } finally {
     for (const sink of open) await sink.discard()
   }
+}
+
+interface OutputOptions {
+  readonly out?: string
+  readonly perServer: boolean
+  readonly history?: string
+}
+
+/** Calls `run` with the trace's writer. Returns a problem first if an output, even the history, is taken. */
+export const writeTo = async <A>(
+  io: Io,
+  { out, perServer, history }: OutputOptions,
+  servers: readonly string[],
+  run: (write: Write) => Promise<A>,
+): Promise<E.Either<Problem, A>> => {
+  const paths = tracePaths(out, perServer ? servers : undefined)
+  const traces = paths.map((path) => ['--out', path] as const)
+  const problem =
+    (await findSharedOutput(io, [...traces, ['--history', history]])) ??
+    (await findForeignFile(io, paths.concat(history ?? []), SIMULATED))
+  if (problem !== undefined) return E.left(problem)
+  if (out === undefined) return E.right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
+  return withFiles(io, paths, (sinks) =>
+    run(async (text, server) => {
+      for (const [k, sink] of sinks.entries())
+        if (server === undefined || server === servers[k]) await sink.write(text)
+    }),
+  )
 }

@@ -12,18 +12,9 @@ import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/Write.ts'
 import { type ExitCode, EXIT_OK } from '../ExitCode.ts'
-import { findForeignFile } from '../ForeignFile.ts'
 import type { Io } from '../io/Io.ts'
-import {
-  bufferedWriter,
-  SIMULATED,
-  SIMULATOR,
-  tracePaths,
-  withFiles,
-  type Write,
-} from './LogFiles.ts'
+import { bufferedWriter, SIMULATOR, withFiles, type Write, writeTo } from './LogFiles.ts'
 import type { Problem } from '../Problem.ts'
-import { findSharedOutput } from '../SharedOutput.ts'
 import { type StatusLine, statusLine } from '../statusLine.ts'
 import { raftOptions } from '../raftOptions.ts'
 import {
@@ -242,27 +233,6 @@ const validateConfig = (config: SimulationConfig): string | null => {
   if (transfers > 0 && !options.LeadershipTransfer)
     return '--transfer-rate has no effect; add LeadershipTransfer to --options'
   return findOptionConflict(OPTIONS.filter((name) => options[name])) ?? null
-}
-
-const writeTo = async <A>(
-  io: Io,
-  { out, perServer, history }: SimulateOptions,
-  servers: readonly string[],
-  run: (write: Write) => Promise<A>,
-): Promise<E.Either<Problem, A>> => {
-  const paths = tracePaths(out, perServer ? servers : undefined)
-  const traces = paths.map((path) => ['--out', path] as const)
-  const problem =
-    (await findSharedOutput(io, [...traces, ['--history', history]])) ??
-    (await findForeignFile(io, paths.concat(history ?? []), SIMULATED))
-  if (problem !== undefined) return E.left(problem)
-  if (out === undefined) return E.right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
-  return withFiles(io, paths, (sinks) =>
-    run(async (text, server) => {
-      for (const [k, sink] of sinks.entries())
-        if (server === undefined || server === servers[k]) await sink.write(text)
-    }),
-  )
 }
 
 /**
