@@ -115,6 +115,19 @@ const mergeOptionsOf = (
   ...(waitForMore && { waitForMore }),
 })
 
+/** Returns a log that completes each line, and pauses before reading it. */
+const completedLog = (
+  log: ServerLog,
+  completed: (line: NumberedLine) => NumberedLine,
+  pause: RunSearchOptions['pause'],
+): ServerLog => ({
+  ...log,
+  next: async () => {
+    const line = await (pause?.()?.then(log.next) ?? log.next())
+    return line && completed(line)
+  },
+})
+
 /**
  * Creates the search for one run.
  *
@@ -171,13 +184,7 @@ export const createRunSearch = (
     showsViolation ||= violates
     if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
   }
-  const forMerge = (log: ServerLog): ServerLog => ({
-    ...log,
-    next: async () => {
-      const line = await (pause?.()?.then(log.next) ?? log.next())
-      return line && completed(line)
-    },
-  })
+  const forMerge = (log: ServerLog): ServerLog => completedLog(log, completed, pause)
   return {
     tally,
     add: (line) => {
