@@ -5,7 +5,7 @@ import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import type { Lines, TraceProblem } from '../../src/trace/Lines.ts'
 import { SAVE_AS_UTF8 } from '../../src/trace/Utf8.ts'
 import type { NumberedLine } from '../../src/trace/OpenTrace.ts'
-import { openTrace } from '../../src/trace/Read.ts'
+import { openTrace } from './openTrace.ts'
 import { headerText, lineText } from '../../src/trace/Write.ts'
 
 const HEADER = '{"format":"raft-trace","version":1,"servers":["s1","s2"]}'

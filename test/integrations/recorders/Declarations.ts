@@ -9,7 +9,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { etcdHeaderCompletion } from '../../../src/trace/etcd/Header.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { openTrace } from '../../../src/trace/Read.ts'
+import { openTrace } from '../../trace/openTrace.ts'
 
 export interface LocatedLine extends TraceLine {
   /** The file and line number. */
