@@ -27,6 +27,7 @@ import { MAX_ITEMS, ObservedMessage, ObservedState } from './Observed.ts'
 import { parseJson } from './Json.ts'
 import {
   ACTIONS,
+  CommandResults,
   Implementation,
   type ObservedArguments,
   OPTIONS,
@@ -116,6 +117,8 @@ export interface StepResponse {
   readonly digest?: string
   /** The reads that begin and are served in the step. */
   readonly reads?: ReadMarks
+  /** The commands whose clients are given a definite result in the step. */
+  readonly results?: CommandResults
   /** The timers that are pending after the step. */
   readonly timers?: readonly AdapterTimer[]
   /** True if the step started the election timer, or restarted it with a full timeout. */
@@ -182,6 +185,7 @@ const StepResponse = closed<RawStepResponse>('a step response', {
   executed: optional(nullable(text('a command (a string)'))),
   digest: optional(text('a digest (a string)')),
   reads: optional(ReadMarks),
+  results: optional(CommandResults),
   timers: optional(list(name(TIMERS), { unique: true })),
   electionTimerReset: optional(flag),
 })

@@ -58,6 +58,16 @@ export interface ReadMarks {
   readonly served?: readonly string[]
 }
 
+/**
+ * The outcomes that a server reports to its clients. A command is named as in an entry's `value`, once
+ * for each request. A command whose outcome is unknown is not listed.
+ */
+export interface CommandResults {
+  readonly succeeded?: readonly string[]
+  /** The commands that will never take effect. */
+  readonly failed?: readonly string[]
+}
+
 /** The entry of a committed membership change that the application has rejected. */
 export interface RejectedChange {
   readonly index: number
@@ -87,6 +97,8 @@ export interface TraceLine {
   readonly earlierDigests?: readonly string[]
   /** The reads that begin and are served in this step. */
   readonly reads?: ReadMarks
+  /** The commands whose clients are given a definite result in this step. */
+  readonly results?: CommandResults
   /** The membership changes that the server applied in this step, but that the application rejected. */
   readonly rejectedChanges?: readonly RejectedChange[]
   /** True on a Restart after which the server has lost its persistent state. */
@@ -208,6 +220,11 @@ export const ReadMarks = closed<ReadMarks>('read marks', {
   served: optional(ReadIds),
 })
 
+export const CommandResults = closed<CommandResults>('results of commands', {
+  succeeded: optional(list(Command)),
+  failed: optional(list(Command)),
+})
+
 const RejectedChange = closed<RejectedChange>('a rejected change', {
   index: required(Positive),
   term: required(Natural),
@@ -254,6 +271,7 @@ export const TraceLine = closed<TraceLine>(
     digest: optional(text('a digest (a string)')),
     earlierDigests: optional(list(text('a digest (a string)'))),
     reads: optional(ReadMarks),
+    results: optional(CommandResults),
     rejectedChanges: optional(list(RejectedChange)),
     diskLost: optional(flag),
     interrupted: optional(flag),
