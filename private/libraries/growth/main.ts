@@ -7,7 +7,7 @@
 import { join } from 'node:path'
 import process from 'node:process'
 import { runOrThrow } from '../../../scripts/running/Process.ts'
-import type { Measured } from '../../../test/benchmarks/check/Measured.ts'
+import { CLI, measure } from '../../../test/benchmarks/commands/Measure.ts'
 import {
   BUILD_ROOT,
   compileGo,
@@ -48,16 +48,11 @@ const WRITES = { idle: 20, light: 3 * HEARTBEATS }
 const MAX_GROWTH = 4
 
 /** Records a run, and returns the CPU seconds that `check` takes. Throws unless the run passes. */
-const measure = async (name: string, command: readonly string[]): Promise<number> => {
+const cpuSecondsOf = async (name: string, command: readonly string[]): Promise<number> => {
   const directory = emptyDirectory(join(BUILD_ROOT, 'growth', name))
   await runOrThrow('env', [`RAFT_TRACE=${directory}`, ...command])
-  const output = await runOrThrow(process.execPath, [
-    'build/test/benchmarks/check/Measured.js',
-    'check',
-    directory,
-  ])
-  const { code, stdout, cpuSeconds } = JSON.parse(output) as Measured
-  if (code !== 0) throw new Error(`${directory}: exit code ${code}, expected 0:\n${stdout}`)
+  const { code, output, cpuSeconds } = await measure([CLI, 'check', directory])
+  if (code !== 0) throw new Error(`${directory}: exit code ${code}, expected 0:\n${output}`)
   return cpuSeconds
 }
 
@@ -67,10 +62,10 @@ export const main = async (args: readonly string[]): Promise<number> => {
   for (const name of args.length > 0 ? args : names) {
     const driver = await DRIVERS[name]?.()
     if (!driver) throw new Error(`the library is ${name}, expected one of ${names.join(', ')}`)
-    const startUp = await measure(`${name}-start`, driver(1, 1))
+    const startUp = await cpuSecondsOf(`${name}-start`, driver(1, 1))
     for (const [load, writes] of Object.entries(WRITES)) {
-      const short = await measure(`${name}-${load}-short`, driver(HEARTBEATS, writes))
-      const long = await measure(`${name}-${load}-long`, driver(3 * HEARTBEATS, writes))
+      const short = await cpuSecondsOf(`${name}-${load}-short`, driver(HEARTBEATS, writes))
+      const long = await cpuSecondsOf(`${name}-${load}-long`, driver(3 * HEARTBEATS, writes))
       const growth = (long - startUp) / (short - startUp)
       process.stdout.write(
         `${name}, ${load}: ${short.toFixed(1)} s for ${HEARTBEATS} heartbeats, ${long.toFixed(1)} s for ${3 * HEARTBEATS}; ` +
