@@ -14,7 +14,7 @@ import { showExploration } from '../../src/report/Exploration.ts'
 import { count, plural, wrapText } from '../../src/report/Format.ts'
 import { SCREEN_WIDTH } from '../../src/report/Screen.ts'
 import type { UnsafeBehavior } from '../../src/report/Unsafety.ts'
-import { SAFETY_RULE_NAMES } from '../../src/safety/Rules.ts'
+import { SAFETY_RULE_NAMES, SAFETY_RULES } from '../../src/safety/Rules.ts'
 import { explore, type TraceState } from '../../src/tla/Tla.ts'
 import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { FIGURE_3 } from '../proof/Signatures.ts'
@@ -139,16 +139,19 @@ const listed = (label: string, names: readonly string[]): readonly string[] =>
         (line, k) => (k === 0 ? '  ' : '    ') + line,
       )
 
+/** The specification has no clients, so its runs have no results of commands. */
+const RULES = SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].feature !== 'results')
+
 /** Names the properties and rules that were checked, and the rules and options that were not. */
 const summarizeSafe = (report: ConformanceReport, models: readonly ModelSafety[]): StartCheck => {
   const held = models.filter((result) => result._tag === 'Holds')
   const states = held.reduce((sum, result) => sum + result.states, 0)
   const { steps, evaluated, options } = monitoredRunsOf(report)
   const inModels = `Figure 3, reads, leases and sessions hold in ${plural(held.length, 'small model')} (${plural(states, 'state')})`
-  const inRuns = `${evaluated.length} of ${SAFETY_RULE_NAMES.length} safety rules hold in ${plural(steps, 'step')} of random runs`
+  const inRuns = `${evaluated.length} of ${RULES.length} safety rules hold in ${plural(steps, 'step')} of random runs`
   const evidence = [...(held.length > 0 ? [inModels] : []), ...(steps > 0 ? [inRuns] : [])]
   if (evidence.length === 0) return { ...NOT_RUN, details: [] }
-  const skipped = SAFETY_RULE_NAMES.filter((rule) => !evaluated.includes(rule))
+  const skipped = RULES.filter((rule) => !evaluated.includes(rule))
   const covered = [...options, ...held.flatMap((result) => result.options)]
   const uncovered = OPTIONS.filter((name) => !covered.includes(name))
   const gaps = uncovered.length > 0 ? [`not checked with ${uncovered.join(', ')}`] : []

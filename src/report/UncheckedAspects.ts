@@ -74,6 +74,7 @@ const EVIDENCE_FIELDS = {
   digest: { field: 'digest', subject: 'Digests are', faults: 'state machines that diverge' },
   durableIndex: { field: 'state.durableIndex', faults: 'acknowledgments before fsync' },
   reads: { field: 'reads', subject: 'Reads are', faults: 'stale reads' },
+  results: { field: 'results', subject: 'Results of commands are', faults: 'misled clients' },
 }
 
 const unloggedOf = (

@@ -106,6 +106,7 @@ const usesFeature = (monitor: MonitorState, feature: RaftFeature): boolean => {
   const { logs } = monitor
   const uses: Record<RaftFeature, boolean> = {
     reads: monitor.servesReads,
+    results: monitor.logged.results,
     asynchronousStorage: usesAsynchronousStorage(monitor),
     membership: logs.votersMayChange,
     snapshotsOfMembership: logs.votersMayChange && monitor.mayCompact,
@@ -177,7 +178,7 @@ export const describeGaps = (monitor: MonitorState): readonly string[] => {
 }
 
 /** A field that only some implementations have, and that the trace may therefore lack for good reason. */
-export type OptionalEvidence = 'digest' | 'durableIndex' | 'reads'
+export type OptionalEvidence = 'digest' | 'durableIndex' | 'reads' | 'results'
 
 /**
  * Returns the unlogged fields whose rules may concern the run, although nothing else shows that they do. A
@@ -195,5 +196,6 @@ export const unloggedEvidence = (monitor: MonitorState): readonly OptionalEviden
     ...(commitsEntries && !logged.lastApplied ? (['digest'] as const) : []),
     ...(mayWriteLate && !logged.durableIndex && isUnreported ? (['durableIndex'] as const) : []),
     ...(commitsEntries && !logged.reads && !monitor.servesReads ? (['reads'] as const) : []),
+    ...(commitsEntries && !logged.results ? (['results'] as const) : []),
   ]
 }

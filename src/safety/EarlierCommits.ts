@@ -18,7 +18,11 @@ const refuteByLeader = (monitor: MonitorState, { term, index }: LogPrefix, atEnd
 }
 
 /** Returns the assumptions under which too few followers acknowledged these entries. */
-const refuteByQuorum = (monitor: MonitorState, entries: LogPrefix, atEnd: boolean): Assumptions => {
+export const refuteByQuorum = (
+  monitor: MonitorState,
+  entries: LogPrefix,
+  atEnd: boolean,
+): Assumptions => {
   const { term, index } = entries
   const { leader, logLength } = monitor.terms.get(term) ?? {}
   const log = { index, length: Math.max(index, logLength?.index ?? 0) }

@@ -20,6 +20,7 @@ export const createLoggedFields = () => ({
   snapshot: false,
   digest: false,
   reads: false,
+  results: false,
   message: false,
   sent: false,
 })
@@ -31,6 +32,7 @@ export type LoggedFields = ReturnType<typeof createLoggedFields>
 export const noteFields = (logged: LoggedFields, line: TraceLine): void => {
   logged.digest ||= line.digest !== undefined
   logged.reads ||= line.reads !== undefined
+  logged.results ||= line.results !== undefined
   logged.message ||= line.message !== undefined
   logged.sent ||= line.sent !== undefined
   const { state } = line

@@ -6,7 +6,8 @@
  */
 
 /** A part of Raft that a run may not use at all. */
-export type RaftFeature = 'reads' | 'asynchronousStorage' | 'membership' | 'snapshotsOfMembership'
+export type RaftFeature =
+  'reads' | 'results' | 'asynchronousStorage' | 'membership' | 'snapshotsOfMembership'
 
 export interface SafetyRuleInfo {
   readonly kind: 'property' | 'precaution'
@@ -26,6 +27,8 @@ export const SAFETY_RULES = {
   LeaderAppendOnly: property(),
   StateMachineDigest: property(),
   ReadFreshness: property('reads'),
+  SucceededCommandCommitted: property('results'),
+  FailedCommandNotCommitted: property('results'),
   TermMonotonicity: precaution(),
   SingleVote: precaution(),
   VoteRetention: precaution(),
@@ -67,6 +70,8 @@ export const PREMISES: Readonly<Partial<Record<SafetyRule, readonly SafetyRule[]
   LeaderCompleteness: ['LogMatching'],
   LeaderAppendOnly: ['LogMatching'],
   ReadFreshness: ['StateMachineSafety'],
+  SucceededCommandCommitted: ['StateMachineSafety'],
+  FailedCommandNotCommitted: ['StateMachineSafety'],
   VoteRetention: ['SingleVote'],
   AcknowledgedEntriesHeld: ['LogMatching'],
   AcknowledgedEntriesKept: ['LogMatching'],

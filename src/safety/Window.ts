@@ -8,8 +8,10 @@ export interface SlidingWindow<V> {
   readonly forgottenThrough: () => number
 }
 
+export const WINDOW_SIZE = 65_536
+
 /** Returns a map that retains at least its `size` most recent keys and at most twice as many. */
-export const createWindow = <V>(size = 65_536): SlidingWindow<V> => {
+export const createWindow = <V>(size = WINDOW_SIZE): SlidingWindow<V> => {
   let [young, old] = [new Map<number, V>(), new Map<number, V>()]
   let forgottenThrough = -1
   return {

@@ -27,6 +27,9 @@ const hashText = (text: string, seed: number): number => {
   return (high >>> 12) * 2 ** 32 + (low >>> 0)
 }
 
+/** Returns a 52-bit hash of a string. */
+export const hashOfText = (text: string): number => hashText(text, 1)
+
 /** An array or an object. As in JSON, a property whose value is undefined is absent. */
 type Container = Readonly<Record<string | number, unknown>>
 

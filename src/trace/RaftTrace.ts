@@ -195,6 +195,12 @@ const targetsServer = (name: ActionName): boolean =>
 export const namesOf = ({ action, actions }: TraceLine): readonly ActionName[] =>
   actions ?? (action === undefined ? [] : [action])
 
+const KEYS_WITHOUT_STEP: ReadonlySet<string> = new Set(['server', 'group', 'results', 'note'])
+
+/** Returns true for a line that only reports results. Unlike other lines without an action, it is not a step. */
+export const onlyReportsResults = (line: TraceLine): boolean =>
+  line.results !== undefined && Object.keys(line).every((key) => KEYS_WITHOUT_STEP.has(key))
+
 /**
  * Returns the message recipient that `args.j` names. Returns undefined if `args.j` is absent or is
  * the target of an action such as AddServer.

@@ -51,6 +51,17 @@ const TRACES: Readonly<Record<SafetyRule, (faulty: boolean) => readonly TraceLin
     leader('s1', 1, [1], { commitIndex: 1 }),
     { ...follower('s2', 1, [1], { lastApplied: faulty ? 0 : 1 }), reads: READ },
   ],
+  SucceededCommandCommitted: (faulty) => [
+    leader('s1', 1, [{ term: 1, value: 'y' }]),
+    {
+      ...follower('s1', 2, [2], { commitIndex: 1 }),
+      results: { succeeded: [faulty ? 'y' : 'x'] },
+    },
+  ],
+  FailedCommandNotCommitted: (faulty) => [
+    leader('s1', 1, [1]),
+    { ...follower('s1', 2, [faulty ? 1 : 2], { commitIndex: 1 }), results: { failed: ['x'] } },
+  ],
   TermMonotonicity: (faulty) => [
     follower('s1', 2, []),
     { ...follower('s1', faulty ? 1 : 2, []), action: 'Restart' },

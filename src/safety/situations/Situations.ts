@@ -77,6 +77,8 @@ export const SITUATIONS_BY_RULE: Readonly<Record<SafetyRule, readonly Situation[
   LeaderAppendOnly: [],
   StateMachineDigest: [],
   ReadFreshness: ['stale-confirmation'],
+  SucceededCommandCommitted: ['conflicting-suffix'],
+  FailedCommandNotCommitted: [],
   TermMonotonicity: ['restart-after-new-term'],
   SingleVote: ['second-candidate'],
   VoteRetention: ['restart-after-vote'],

@@ -51,6 +51,16 @@ const WAYS: Readonly<Record<SafetyRule, Record<(typeof SPANS)[number], Seeds>>> 
     reelection: { readWithoutQuorum: 276, keepLease: 184 },
     other: { readLocally: 0, readBeforeApply: 3 },
   },
+  SucceededCommandCommitted: {
+    restart: { succeedOnRestart: 0 },
+    reelection: { succeedByIndex: 0, succeedOnMajority: 10 },
+    other: { succeedOnAppend: 0 },
+  },
+  FailedCommandNotCommitted: {
+    restart: { failOnRestart: 0 },
+    reelection: { failOnStepDown: 0, failWhenReplaced: 46 },
+    other: { failInSnapshot: 22 },
+  },
   TermMonotonicity: {
     restart: { forgetTerm: 0 },
     reelection: { followStaleLeader: 0 },
@@ -162,8 +172,8 @@ export const faultyRun = (
 ): AdversaryRun => runAdversary(seed, faultySwitches(bug, seed), 300, stopsAt)
 
 /**
- * Returns the rules that a thinned trace cannot be expected to settle. Without a served read or a
- * leader's wrong matchIndex, it can be the full trace of a correct run.
+ * Returns the rules that a thinned trace cannot be expected to settle. Without a served read, a result
+ * or a leader's wrong matchIndex, it can be the full trace of a correct run.
  */
 const hiddenRules = (run: AdversaryRun, trace: AdversaryTrace): readonly SafetyRule[] => {
   const omits = (items: (line: TraceLine) => readonly unknown[]): boolean =>
@@ -172,6 +182,12 @@ const hiddenRules = (run: AdversaryRun, trace: AdversaryTrace): readonly SafetyR
     run.switches.includes('countRejections') || run.switches.includes('keepMatchIndex')
   return [
     ...(omits(({ reads }) => reads?.served ?? []) ? READ_RULES : []),
+    ...(omits(({ results }) => results?.succeeded ?? [])
+      ? (['SucceededCommandCommitted'] as const)
+      : []),
+    ...(omits(({ results }) => results?.failed ?? [])
+      ? (['FailedCommandNotCommitted'] as const)
+      : []),
     ...(miscounts && omits(({ state }) => Object.keys(state?.matchIndex ?? {}))
       ? (['AcknowledgedEntriesHeld'] as const)
       : []),

@@ -1,7 +1,8 @@
 /** The facts that the oracle remembers about a run. They come from true state, not from the trace. */
+import type { TrueResults } from './Results.ts'
 import type { TrueEntry, TrueMessage, TrueServer } from './World.ts'
 
-export interface TrueStep {
+export interface TrueStep extends TrueResults {
   /** The number of the step, starting at 1. */
   readonly at: number
   readonly server: TrueServer
@@ -78,6 +79,8 @@ export const createHistory = () => {
     entries: createFacts<string, readonly (TrueEntry | undefined)[]>(),
     /** The first entry committed at each index, and the term in which that happened. */
     committed: [] as Fact<{ readonly entry: TrueEntry; readonly term: number }>[],
+    /** The entries whose clients were given a failure. */
+    failed: createFacts<TrueEntry>(),
     machines: createFacts<number, readonly string[]>(),
     /** The highest index that a leader has applied or a read has reflected. */
     visible: undefined as Fact<number> | undefined,
@@ -187,4 +190,5 @@ export const remember = (history: RunHistory, step: TrueStep): void => {
   rememberElections(history, step)
   rememberEntries(history, step)
   rememberReads(history, step)
+  for (const { entry } of step.failed) history.failed.add(entry, true, step)
 }

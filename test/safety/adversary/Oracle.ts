@@ -26,6 +26,7 @@ import {
   type TrueServer,
   type TrueVoters,
   votersAt,
+  type WaitingCommand,
 } from './World.ts'
 
 /** The events between the step that first breaks a rule and the earlier step that it contradicts. */
@@ -105,6 +106,17 @@ const onChange =
       )
       .find(Boolean)
 
+/** Returns true if no later leader can lack the entry, even if no server knows that yet (§5.4.2). */
+const isCommitted = ({ entry, index }: WaitingCommand, { world, history }: Context): boolean =>
+  history.committed[index - 1]?.value.entry === entry ||
+  [...history.leaderLogs].some(([term, log]) => {
+    if (log[index - 1] !== entry) return false
+    const lacking = (held: TrueEntry | undefined) =>
+      idsWhere(world, (id) => !history.of(id).held.get(term)?.has(held))
+    const own = log.slice(index - 1).find((each) => each.term === term)
+    return lacking(entry).length === 0 || !isQuorum(votersAt(world, { log }), lacking(own))
+  })
+
 const PROPERTIES = {
   StateMachineSafety: ({ server, before, received }, { history, since }) => {
     const differs = (entries: readonly TrueEntry[]) =>
@@ -156,6 +168,15 @@ const PROPERTIES = {
   },
   ReadFreshness: ({ server, served }, { own }) =>
     served.map((id) => own.reads.get(id)).find((due) => server.applied.length < (due?.value ?? 0)),
+  SucceededCommandCommitted: ({ succeeded }, context) => {
+    const early = succeeded.find((command) => !isCommitted(command, context))
+    return early && context.since(early.entry)
+  },
+  FailedCommandNotCommitted: (_, { history }) => {
+    const entry = history.committed.find(({ value }) => history.failed.get(value.entry))?.value
+      .entry
+    return entry && history.of(history.failed.get(entry)?.id ?? '').stored.get(entry)
+  },
 } satisfies Record<string, Check>
 
 const ELECTIONS = {

@@ -28,6 +28,10 @@ const HABITS = [
   'recordLeaderAsVote',
   'misstatePrevLogTerm',
   'readOnFollowers',
+  'respondOnCommit',
+  'respondOnFollowers',
+  'abandonClients',
+  'repeatCommands',
 ] as const
 
 type SafeSwitch = AdversaryFeature | (typeof HABITS)[number]
@@ -98,6 +102,15 @@ export const BUGS = {
   readDuringReplay: ['readOnFollowers'],
   keepLease: ['LeaseRead'],
   leaseFromElection: ['LeaseRead'],
+  // Results of commands
+  succeedOnAppend: [],
+  succeedByIndex: [],
+  succeedOnMajority: [],
+  succeedOnRestart: [],
+  failOnStepDown: [],
+  failWhenReplaced: [],
+  failInSnapshot: ['Compaction'],
+  failOnRestart: [],
   // Membership changes
   overlapChanges: ['SingleServerChanges'],
   changeBeforeOwnCommit: ['SingleServerChanges'],

@@ -37,6 +37,12 @@ interface PendingRead {
   readonly round: number
 }
 
+/** A command whose client waits for its result. */
+export interface WaitingCommand {
+  readonly entry: TrueEntry
+  readonly index: number
+}
+
 /** A leader's view of one follower. */
 interface Peer {
   next: number
@@ -73,6 +79,7 @@ export interface TrueServer {
   peers: Map<string, Peer>
   round: number
   reads: readonly PendingRead[]
+  waiting: readonly WaitingCommand[]
 }
 
 export interface AdversaryWorld {
@@ -110,6 +117,7 @@ export const createServer = (id: string, voters: readonly string[]): TrueServer 
   peers: new Map(),
   round: 0,
   reads: [],
+  waiting: [],
 })
 
 export const termAt = (server: TrueServer, index: number): number =>

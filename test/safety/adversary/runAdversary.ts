@@ -9,6 +9,7 @@ import { digestsOf, headerOf, stateOf } from './Logging.ts'
 import { type BrokenRules, createOracle } from './Oracle.ts'
 import { beginFollowerRead, beginRead, readUnderLease, serveReads } from './Reads.ts'
 import { broadcast, completeWrite } from './Replication.ts'
+import { respond, resultsOf } from './Results.ts'
 import { takeSnapshot } from './Snapshots.ts'
 import {
   type AdversaryInput,
@@ -25,6 +26,7 @@ import {
   type AdversaryWorld,
   createServer,
   isVoter,
+  type TrueEntry,
   type TrueMessage,
   type TrueServer,
   truncate,
@@ -93,8 +95,11 @@ const lead = (world: AdversaryWorld, server: TrueServer, step: number) => {
   if (has('ReadIndex') && dice.chance(0.25)) return beginRead(world, server, `r${step}`)
   if (has('LeaseRead') && dice.chance(0.2)) return readUnderLease(world, server)
   if (dice.chance(0.35)) {
-    append(world, server, { value: `v${step}` })
-    return { action: 'ClientRequest', args: { v: `v${step}` } } as const
+    const v = `v${has('repeatCommands') ? step % 5 : step}`
+    append(world, server, { value: v })
+    const index = server.log.length
+    server.waiting = [...server.waiting, { entry: server.log[index - 1] as TrueEntry, index }]
+    return { action: 'ClientRequest', args: { v } } as const
   }
   if (has('withdrawSlowEntry') && dice.chance(0.2))
     truncate(world, server, Math.max(server.commitIndex, server.log.length - 1))
@@ -169,6 +174,9 @@ export const runAdversary = (
     const lease = input.action === 'ServeLeaseRead' ? ['lease'] : []
     const reads = { begun: [...begun, ...lease], served: [...served, ...lease] }
     const shown = served.length > 0 ? reads : { begun, served }
+    const restarts = input.action === 'Restart'
+    const completed = respond(world, server, before, restarts)
+    const results = resultsOf(completed)
     lines.push({
       server: server.id,
       ...input,
@@ -176,10 +184,10 @@ export const runAdversary = (
       sent: world.outbox.map(({ fields }) => fields),
       ...digestsOf(server, before),
       ...((begun.length > 0 || served.length > 0 || lines.length === 0) && { reads: shown }),
+      ...(results && { results }),
     })
-    const restarts = input.action === 'Restart'
     const step = { at: lines.length, server, before, received: m, sent: world.outbox, restarts }
-    if (oracle.check({ ...step, ...reads }).some(stopsAt)) break
+    if (oracle.check({ ...step, ...reads, ...completed }).some(stopsAt)) break
     network.post(world.outbox)
     if (dice.chance(crashRate)) server.up = false
     // A partition is most dangerous right after a log has changed.

@@ -60,6 +60,15 @@ const dropUnchanged = (lines: readonly TraceLine[]): readonly TraceLine[] => {
   })
 }
 
+/** Moves the results of each step to a line of their own, before or after the line of the step. */
+const separateResults = (dice: Dice, lines: readonly TraceLine[]): readonly TraceLine[] =>
+  lines.flatMap(({ results, ...step }) => {
+    if (results === undefined) return [step]
+    const own = { server: step.server, results }
+    // A result cannot precede the request that it responds to.
+    return step.action !== 'ClientRequest' && dice.chance(0.5) ? [own, step] : [step, own]
+  })
+
 /** Splits a trace into a log per server, optionally cuts each log, and interleaves the logs. */
 const splitByServer = (dice: Dice, { header, lines }: AdversaryTrace, cut: boolean) => {
   const logs = header.servers.map((id) => {
@@ -85,9 +94,13 @@ export const thin = (
   const split = dice.chance(0.4)
   const cut = split && dice.chance(0.6)
   const ordered = split ? splitByServer(dice, full, cut) : full.lines
-  const source = dice.chance(0.2) ? dropUnchanged(ordered) : ordered
+  const changes = dice.chance(0.2) ? dropUnchanged(ordered) : ordered
+  const source = dice.chance(0.3) ? separateResults(dice, changes) : changes
   const remaining = source.filter(() => !dice.chance(lossRate))
-  const lines = dropFields(dice, remaining, everywhere, perLine)
+  // A line with nothing but results would say that no step took place.
+  const lines = dropFields(dice, remaining, everywhere, perLine).map((line, k) =>
+    line.results && remaining[k]?.state ? { state: {}, ...line } : line,
+  )
   const keepsMessages = lines.every((line, k) => 'message' in line || !remaining[k]?.message)
   const holds: Record<Completeness, boolean> = {
     changes: perLine === 0 && lossRate === 0,

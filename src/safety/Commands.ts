@@ -1,0 +1,209 @@
+/**
+ * Finds the entries that hold a command. Clients may submit one value many times, so a value identifies an
+ * entry only if the commands of the other entries are known too. This module also tracks whether they are.
+ *
+ * Entries are indexed only once a trace has logged a result. Until then, it suffices to remember the
+ * commands that only `args.v` shows, because LeaderLogs.ts keeps the others.
+ */
+import { hashOfText } from '../trace/Digest.ts'
+import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import { locationOf, type TraceLocation } from './Findings.ts'
+import {
+  contentId,
+  contentOf,
+  type EntryFact,
+  indexOfContent,
+  inheritedLength,
+  logOf,
+  noteOwnEntry,
+} from './LeaderLogs.ts'
+import type { MonitoredStep } from './MonitoredStep.ts'
+import type { MonitorState } from './MonitorState.ts'
+import { createWindow, WINDOW_SIZE } from './Window.ts'
+
+/** The entries of one term that hold the same command. */
+export interface CommandCopies {
+  readonly term: number
+  /** In log order, and never empty. */
+  readonly entries: [EntryFact, ...EntryFact[]]
+  /** The number of results of each kind that the term's leader has given for these entries. */
+  succeeded: number
+  failed: number
+}
+
+export interface KnownCommand {
+  readonly byTerm: CommandCopies[]
+  /** True if some entries with this command have been forgotten. */
+  isPartial: boolean
+}
+
+export interface CommandIndex {
+  /** Reads a step. Call it after the step's entries and its leader are recorded. */
+  readonly add: (step: MonitoredStep) => void
+  /** Returns the entries of the command with this `hashOfText`. */
+  readonly find: (hash: number) => KnownCommand | undefined
+  /** Returns true if a step with `args.v` is known to have left the leader's log as it was. */
+  readonly wasRefused: (step: MonitoredStep) => boolean
+  /** Returns true if `server`, or by default any server, may have appended a command that is not indexed. */
+  readonly mayLack: (server?: string) => boolean
+}
+
+/** The number of terms that are kept per command, and that may wait for the commands of their entries. */
+const MAX_TERMS = 16
+
+/** An entry's content. The hash is null if the entry is not a command. */
+interface Appended {
+  readonly term: number
+  readonly hash: number | null
+  readonly at: TraceLocation
+}
+
+/** What a server's lines have shown of its appends. */
+interface Appends {
+  /** The latest log length that a line has shown. */
+  length: number | undefined
+  /** The earliest term in which the server may have appended a command without showing its log since. */
+  unshownInTerm: number | undefined
+  refusedAt: TraceLocation | undefined
+}
+
+/** Returns true for a line that names no input, and only tells what clients asked or were told. */
+export const onlyConcernsClients = (line: TraceLine): boolean =>
+  (line.results ?? line.reads) !== undefined &&
+  (line.action ?? line.actions ?? line.message ?? line.state) === undefined
+
+const isRequest = (name: string): boolean => name === 'ClientRequest' || name === 'SessionRequest'
+
+/** Returns the highest index that was committed before the trace began. */
+const committedInitially = ({ initial = {} }: TraceHeader): number =>
+  Math.max(
+    0,
+    ...Object.values(initial).flatMap(({ commitIndex = 0, lastApplied = 0, snapshot }) => [
+      commitIndex,
+      lastApplied,
+      snapshot?.lastIncludedIndex ?? 0,
+    ]),
+  )
+
+/** Returns true if the step may have appended a command, even though it does not name a request. */
+const mayHideRequest = ({ terms }: MonitorState, step: MonitoredStep): boolean =>
+  step.actions.length === 0 &&
+  step.inputUnknown &&
+  (step.state.role ?? 'Leader') === 'Leader' &&
+  terms.get(step.server.minTerm)?.leader?.id === step.server.id &&
+  !onlyConcernsClients(step.line)
+
+/** Records the entries that leaders append, as far as their actions and arguments show the contents. */
+const createAppendLog = (monitor: MonitorState) => {
+  const { logs } = monitor
+  const appended = createWindow<Appended>()
+  const servers = new Map<string, Appends>()
+  for (const [id, { logLength: length }] of monitor.servers)
+    servers.set(id, { length, unshownInTerm: undefined, refusedAt: undefined })
+  const remember = (step: MonitoredStep, term: number, index: number): void => {
+    const { line, actions, inputUnknown, at } = step
+    const command = line.args?.v
+    const mayBeCommand = actions.length === 0 ? inputUnknown : actions.some(isRequest)
+    if ((mayBeCommand && command === undefined) || contentOf(logs, term, index)) return
+    const hash = command === undefined ? null : hashOfText(command)
+    appended.set(contentId(term, index), { term, hash, at: locationOf(at) })
+  }
+  const add = (step: MonitoredStep): void => {
+    const { server, line, leaderTerm: term, actions } = step
+    const own = servers.get(server.id) as Appends
+    const { logLength: length } = server
+    if (term !== undefined && length !== undefined) {
+      if (length !== inheritedLength(logOf(logs, term))) noteOwnEntry(logs, term, length)
+      if (own.unshownInTerm === undefined && own.length === length - 1) remember(step, term, length)
+      if (own.unshownInTerm === term) own.unshownInTerm = undefined
+      if (own.length === length && line.args?.v !== undefined) own.refusedAt = step.at
+    } else if (step.restarts) {
+      // No client waits any longer for an entry that the crash has hidden.
+      own.unshownInTerm = undefined
+    } else if (line.args?.v !== undefined || actions.some(isRequest)) {
+      if ((step.state.role ?? 'Leader') === 'Leader') own.unshownInTerm ??= server.minTerm
+      else own.refusedAt = step.at
+    } else if (mayHideRequest(monitor, step)) own.unshownInTerm ??= server.minTerm
+    own.length = length ?? own.length
+  }
+  const contentAt = (term: number, index: number): Appended | undefined => {
+    const content = contentOf(logs, term, index)
+    if (content === undefined) {
+      const known = appended.get(contentId(term, index))
+      return known?.term === term ? known : undefined
+    }
+    const { value } = content.entry
+    return { term, hash: typeof value === 'string' ? hashOfText(value) : null, at: content.at }
+  }
+  const forgottenThrough = (): number =>
+    indexOfContent(Math.max(logs.contents.forgottenThrough(), appended.forgottenThrough()))
+  return { servers, add, contentAt, forgottenThrough }
+}
+
+const addCopy = (command: KnownCommand, entry: EntryFact): void => {
+  const { byTerm } = command
+  const copies = byTerm.findLast(({ term }) => term === entry.term)
+  if (copies === undefined) {
+    if (byTerm.push({ term: entry.term, entries: [entry], succeeded: 0, failed: 0 }) <= MAX_TERMS)
+      return
+    byTerm.shift()
+  } else {
+    if (copies.entries.push(entry) <= 2 * WINDOW_SIZE) return
+    copies.entries.splice(0, WINDOW_SIZE)
+    copies.succeeded = Math.max(0, copies.succeeded - WINDOW_SIZE)
+  }
+  command.isPartial = true
+}
+
+export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
+  const { logs, header, terms } = monitor
+  const appends = createAppendLog(monitor)
+  const commands = createWindow<KnownCommand>()
+  /** For each term, the last of its entries that is indexed. */
+  const indexedThrough = new Map<number, number>()
+  const initiallyCommitted = committedInitially(header)
+  let hasLostTrack = header.mayLoseLines === true
+  /** Indexes a term's entries up to the first unknown one. Returns true if none is left. */
+  const indexTerm = (term: number): boolean => {
+    const log = logOf(logs, term)
+    // No result is taken to be about an unknown command that is forgotten or precedes the trace.
+    const old = Math.max(initiallyCommitted, appends.forgottenThrough())
+    // An earlier entry may yet turn out to be from this term.
+    if (inheritedLength(log) === undefined && log.firstOwn > old + 1) return false
+    const through = indexedThrough.get(term) ?? Math.max(log.firstOwn - 1, old - WINDOW_SIZE)
+    for (let index = through + 1; index <= log.lastOwn; index++) {
+      const content = appends.contentAt(term, index)
+      if (content === undefined && index > old) return false
+      indexedThrough.set(term, index)
+      if (content === undefined || content.hash === null) continue
+      const command = commands.get(content.hash) ?? { byTerm: [], isPartial: false }
+      addCopy(command, { term, index, at: content.at })
+      commands.set(content.hash, command)
+    }
+    return true
+  }
+  const indexNewEntries = (): void => {
+    for (const term of logs.grown) if (indexTerm(term)) logs.grown.delete(term)
+    for (const term of logs.grown) {
+      if (logs.grown.size <= MAX_TERMS) return
+      logs.grown.delete(term)
+      hasLostTrack = true
+    }
+  }
+  return {
+    add: (step) => {
+      appends.add(step)
+      if (monitor.logged.results && logs.grown.size > 0) indexNewEntries()
+    },
+    find: commands.get,
+    wasRefused: ({ server, at }) => appends.servers.get(server.id)?.refusedAt === at,
+    mayLack: (server) => {
+      const mayBe = (id: string | undefined): boolean => (server ?? id) === (id ?? server)
+      return (
+        hasLostTrack ||
+        [...appends.servers].some(([id, own]) => own.unshownInTerm !== undefined && mayBe(id)) ||
+        [...logs.grown].some((term) => mayBe(terms.get(term)?.leader?.id))
+      )
+    },
+  }
+}

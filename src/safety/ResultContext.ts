@@ -1,0 +1,18 @@
+/** The facts that the checks of successes and of failures share. */
+import { show } from '../trace/explain.ts'
+import type { CommandIndex } from './Commands.ts'
+import type { FateWatch } from './Fates.ts'
+import type { MonitorState } from './MonitorState.ts'
+
+export interface ResultContext {
+  readonly monitor: MonitorState
+  readonly commands: CommandIndex
+  readonly watch: FateWatch
+}
+
+/** Returns the server that appended the entries of `term`, if it is known. */
+export const leaderIn = ({ terms }: MonitorState, term: number): string | undefined =>
+  terms.get(term)?.leader?.id
+
+/** Returns the start of a command for a message. The result does not keep a long command in memory. */
+export const showCommand = (command: string): string => show(command.slice(0, 64))

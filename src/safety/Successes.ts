@@ -1,0 +1,205 @@
+/** The rule that a command whose client was given a success is committed. */
+import { hashOfText } from '../trace/Digest.ts'
+import { onlyConcernsClients } from './Commands.ts'
+import { fateOf } from './Fates.ts'
+import { assuming, check, type FactAssumption, locationOf, recordGap } from './Findings.ts'
+import type { CoverageGap } from './Gaps.ts'
+import { commonPrefix, type EntryFact } from './LeaderLogs.ts'
+import type { MonitoredStep } from './MonitoredStep.ts'
+import type { MonitorState, ServerFacts } from './MonitorState.ts'
+import { checkQuorum, logsAllServers } from './Quorums.ts'
+import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
+import { describeSuccess, quorumFor, type ReportedSuccess, SUCCESS_RULE } from './SuccessQuorums.ts'
+import { WINDOW_SIZE } from './Window.ts'
+
+const copiesOf = ({ commands }: ResultContext, { hash }: ReportedSuccess) =>
+  commands.find(hash)?.byTerm ?? []
+
+/** Returns the reason that the success may be about an entry that is not indexed, if there is one. */
+const findUnknownEntries = ({ commands }: ResultContext, { hash }: ReportedSuccess) => {
+  if (commands.mayLack()) return 'unknownCommands'
+  const command = commands.find(hash)
+  if (command === undefined) return 'successWithoutEntry'
+  return command.isPartial ? 'limit' : undefined
+}
+
+const countGap = ({ monitor }: ResultContext, success: ReportedSuccess, gap: CoverageGap): void => {
+  recordGap(monitor.findings, [SUCCESS_RULE], gap, success.at)
+  success.isCounted = true
+}
+
+/** Counts the success as true if the lines show that its entry was committed in time. Returns true if so. */
+const confirm = (context: ResultContext, success: ReportedSuccess): boolean => {
+  const { monitor } = context
+  const isCommitted = (entry: EntryFact | undefined): boolean =>
+    entry !== undefined &&
+    (monitor.order !== 'per-server' || entry.index <= success.commitIndex) &&
+    fateOf(monitor, entry) === 'committed'
+  const all = copiesOf(context, success)
+  const waiting = all.filter(
+    ({ term, entries, succeeded, failed }) =>
+      succeeded + failed < entries.length && leaderIn(monitor, term) === success.server.id,
+  )
+  const own = waiting.findLast(({ entries, succeeded }) => isCommitted(entries[succeeded]))
+  if (own !== undefined) own.succeeded++
+  else if (waiting.length > 0 || !all.some(({ entries }) => isCommitted(entries[0]))) return false
+  monitor.findings.counts[SUCCESS_RULE].held++
+  return true
+}
+
+/** Returns the only entries that the success can be about, if it can be about no others and they are not lost. */
+const identify = (context: ResultContext, success: ReportedSuccess) => {
+  const [copies, other] = copiesOf(context, success).filter(
+    ({ entries }) => fateOf(context.monitor, entries[0]) !== 'lost',
+  )
+  return other === undefined && findUnknownEntries(context, success) === undefined
+    ? copies
+    : undefined
+}
+
+/** Checks that enough servers can have stored the entry, which counts the success as true or as unknown. */
+const checkReplicas = (context: ResultContext, success: ReportedSuccess): void => {
+  const { monitor } = context
+  const copies = identify(context, success)
+  const claim = copies?.succeeded === 0 && quorumFor(monitor, success, copies.entries[0], false)
+  if (!claim) return
+  if (leaderIn(monitor, copies.term) === success.server.id) copies.succeeded++
+  success.isCounted = true
+  checkQuorum(monitor, claim)
+}
+
+/** Reports a violation if too few servers can have stored the entry, and counts nothing otherwise. */
+const refuteByReplicas = (context: ResultContext, success: ReportedSuccess, atEnd: boolean) => {
+  const { monitor } = context
+  const [entry] = identify(context, success)?.entries ?? []
+  const claim = entry && quorumFor(monitor, { ...success, ledTerm: undefined }, entry, atEnd)
+  if (claim === undefined) return
+  const { findings } = monitor
+  const { at } = findings
+  findings.at = undefined
+  checkQuorum(monitor, claim)
+  findings.at = at
+}
+
+/**
+ * Returns the assumptions under which every entry that the success can be about has been read, or undefined if
+ * one may follow. A server that is no longer the leader may have forwarded the command to its successor.
+ */
+const allAttemptsRead = (
+  monitor: MonitorState,
+  success: ReportedSuccess,
+  { term, index }: EntryFact,
+  atEnd: boolean,
+): readonly FactAssumption[] | undefined => {
+  if (success.ledTerm === term) return []
+  if (monitor.order === 'real-time') return ['real-time']
+  const isOwnCommit = leaderIn(monitor, term) === success.server.id && index <= success.commitIndex
+  if (monitor.order === 'causal' && isOwnCommit) return ['causal']
+  if (!atEnd) return undefined
+  if (monitor.order === 'causal' || isOwnCommit) return []
+  return logsAllServers(monitor) ? ['steps'] : undefined
+}
+
+/** Reports a success whose entries are all lost. Returns false if a later line may show another one. */
+const reportLoss = (context: ResultContext, success: ReportedSuccess, atEnd: boolean): boolean => {
+  const { monitor } = context
+  const { findings, logs, committed } = monitor
+  const entry = copiesOf(context, success).at(-1)?.entries[0]
+  const assumed = entry && allAttemptsRead(monitor, success, entry, atEnd)
+  if (!entry || !committed || !assumed || findUnknownEntries(context, success)) return false
+  const { most, witness } = commonPrefix(logs, committed.term, entry.term)
+  check(findings, SUCCESS_RULE, false, () => [
+    `${describeSuccess(success, entry)} is lost, because another entry is committed at index ${most + 1}.`,
+    entry.at,
+    ...witness,
+    committed.at,
+    assuming(success.at, assumed),
+    atEnd ? undefined : findings.at,
+  ])
+  return true
+}
+
+/** Returns the reason that a success is neither confirmed nor refuted. */
+const gapOf = (context: ResultContext, success: ReportedSuccess): CoverageGap => {
+  const count = copiesOf(context, success).reduce((sum, { entries }) => sum + entries.length, 0)
+  return (
+    findUnknownEntries(context, success) ?? (count > 1 ? 'repeatedCommand' : 'unconfirmedSuccess')
+  )
+}
+
+const commitIndexIn = ({ server, state }: MonitoredStep): number =>
+  Math.max(server.commitIndex, state.lastApplied ?? 0)
+
+const successIn = (step: MonitoredStep, command: string): ReportedSuccess => ({
+  server: step.server,
+  hash: hashOfText(command),
+  shown: showCommand(command),
+  ledTerm: onlyConcernsClients(step.line) ? undefined : step.ledTerm,
+  commitIndex: commitIndexIn(step),
+  isCounted: false,
+  at: locationOf(step.at),
+})
+
+/** The number of successes that may wait for their server's next line, or for the end of the trace. */
+const MAX_WAITING = 2 * WINDOW_SIZE
+
+export const createSuccessCheck = (context: ResultContext) => {
+  const { monitor, watch } = context
+  /** By server, the successes that a callback may have logged before the line of its own step. */
+  const early = new Map<ServerFacts, ReportedSuccess[]>()
+  /** The successes whose known entries are all lost, but for which a later line may show another. */
+  const unexplained: ReportedSuccess[] = []
+  let atEnd = false
+  /** Follows a success until one of its entries is committed, or all are lost. */
+  const follow = (success: ReportedSuccess): void => {
+    const entries = copiesOf(context, success).map((copies) => copies.entries[0])
+    const fates = entries.map((entry) => fateOf(monitor, entry))
+    const isLost = fates.every((fate) => fate === 'lost')
+    if (isLost && reportLoss(context, success, atEnd)) return
+    if (isLost && !atEnd && unexplained.length < MAX_WAITING) return void unexplained.push(success)
+    if (isLost || !success.isCounted) countGap(context, success, gapOf(context, success))
+    const open = entries[fates.indexOf('open')]
+    if (open === undefined || fates.includes('committed')) return
+    if (atEnd) return refuteByReplicas(context, success, true)
+    watch.add(open, (isFinal) =>
+      isFinal && !atEnd ? countGap(context, success, 'limit') : follow(success),
+    )
+  }
+  const judge = (success: ReportedSuccess): void => {
+    if (confirm(context, success)) return
+    if (!atEnd) checkReplicas(context, success)
+    follow(success)
+  }
+  const postpone = (success: ReportedSuccess): void => {
+    if (confirm(context, success)) return
+    refuteByReplicas(context, success, false)
+    const waiting = early.get(success.server) ?? []
+    early.set(success.server, waiting)
+    if (waiting.length < MAX_WAITING) waiting.push(success)
+    else countGap(context, success, 'limit')
+  }
+  /** Treats the successes that precede a step's line as a part of that step. */
+  const resume = (step: MonitoredStep): void => {
+    for (const success of early.get(step.server) ?? []) {
+      success.commitIndex = Math.max(success.commitIndex, commitIndexIn(step))
+      success.ledTerm = step.ledTerm
+      judge(success)
+    }
+    early.delete(step.server)
+  }
+  return {
+    add: (step: MonitoredStep): void => {
+      const isAlone = onlyConcernsClients(step.line)
+      if (!isAlone && early.size > 0) resume(step)
+      for (const command of step.line.results?.succeeded ?? [])
+        if (isAlone) postpone(successIn(step, command))
+        else judge(successIn(step, command))
+    },
+    finish: (): void => {
+      atEnd = true
+      for (const waiting of early.values()) waiting.forEach(follow)
+      // With one file per server, an entry may be read only after the line with its result.
+      unexplained.forEach(monitor.order === 'per-server' ? judge : follow)
+    },
+  }
+}
