@@ -317,7 +317,8 @@ const createExpander = <V>(run: SearchState, stepper: Stepper<V>, options: Searc
     if (run.dequeued % EXPANSION_INTERVAL === 0) options.progress?.(() => progressOf(run))
     run.dequeued++
     const before = run.generated
-    stepper.successors(table.chunkOf(run.current), table.offsetOf(run.current), visit, run.level)
+    const rows = table.chunkOf(run.current)
+    stepper.successors(rows, table.offsetOf(run.current), visit, run.level, table.prefetch)
     const isDeadlock = options.checkDeadlock && run.generated === before
     return isDeadlock ? { _tag: 'Violation', kind: 'deadlock' } : run.ending
   }

@@ -18,6 +18,11 @@ export interface StateTable {
   readonly add: (row: Int32Array, key: Int32Array, hash: number, parent: number) => number
   /** Returns the number of the state with this key, or -1 if there is no such state. */
   readonly find: (key: Int32Array, hash: number) => number
+  /**
+   * Reads the slots for the first `count` hashes into the processor's cache. In a large table, most
+   * of the time of `add` is the wait for memory, and the waits of a tight loop overlap.
+   */
+  readonly prefetch: (hashes: Int32Array, count: number) => void
   readonly count: () => number
   /** Returns the chunk that contains a state's row. The row starts at `offsetOf(state)`. */
   readonly chunkOf: (state: number) => Int32Array
@@ -80,6 +85,8 @@ export const makeStateTable = (width: number, keyWidth: number, keyIsRow: boolea
   let mask = slots.length - 2
   let parents = new Int32Array(INITIAL_SLOTS)
   let count = 0
+  /** Receives the prefetched data, so that the compiler cannot remove the reads. */
+  const prefetched = new Int32Array(1)
 
   const isKnown = (slot: number, key: Int32Array, hash: number): boolean => {
     if (slots[slot] !== hash) return false
@@ -123,6 +130,10 @@ export const makeStateTable = (width: number, keyWidth: number, keyIsRow: boolea
         slot = (slot + 2) & mask
       }
       return -1
+    },
+    prefetch: (hashes, length) => {
+      for (let k = 0; k < length; k++)
+        prefetched[0] = slots[((hashes[k] as number) << 1) & mask] as number
     },
     count: () => count,
     chunkOf: rows.chunk,

@@ -23,6 +23,12 @@
  */
 export type StateVisitor = (action: number, hash: number, inModel: boolean) => boolean
 
+/**
+ * A hint that states with the first `count` of these hashes are about to be visited. It affects only
+ * the speed.
+ */
+export type Prefetch = (hashes: Int32Array, count: number) => void
+
 /** Enumerates the initial states and successors of a transition system with values of type `V`. */
 export interface Stepper<V> {
   /** The number of cells in a row, which equals the number of variables. */
@@ -53,6 +59,7 @@ export interface Stepper<V> {
     offset: number,
     visit: StateVisitor,
     level?: number,
+    prefetch?: Prefetch,
   ) => void
 
   /** Returns the index of the first invariant that the visited state violates, or -1. */

@@ -68,10 +68,16 @@ export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Form
   })
   const others = tests.filter(({ variables }) => variables?.length !== 1)
   const scratch = new Int32Array(memo.width)
-  const othersHold = (row: Int32Array): boolean => others.every((test) => test.holds.at(row))
-  const allHold = (row: Int32Array): boolean =>
-    flags.every((flag, variable) => flag === undefined || flagsHold(flag, variable, row)) &&
-    othersHold(row)
+  const othersHold = (row: Int32Array): boolean => {
+    for (const test of others) if (!test.holds.at(row)) return false
+    return true
+  }
+  const flagged = [...flags.keys()].filter((variable) => flags[variable] !== undefined)
+  const allHold = (row: Int32Array): boolean => {
+    for (const variable of flagged)
+      if (!flagsHold(flags[variable] as Flags, variable, row)) return false
+    return othersHold(row)
+  }
   return {
     violates: (variable, id) => {
       const flag = flags[variable]

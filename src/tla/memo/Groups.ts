@@ -18,7 +18,7 @@ import { value } from '../compile/Expression.ts'
 import type { Value } from '../values/Value.ts'
 import { show } from '../values/Show.ts'
 import { createMemoized } from './Memoized.ts'
-import type { Memoized } from './Memoized.ts'
+import type { TrieMemoized } from './Memoized.ts'
 import { ifRecordable } from './Recording.ts'
 import { createShape } from './Shape.ts'
 import { nodeAt, createValueTrie } from './Sites.ts'
@@ -28,14 +28,27 @@ import { compileRecorded } from './MemoCompiler.ts'
 import type { RecordedRun, MemoCompiler } from './MemoCompiler.ts'
 import { combinations } from '../compile/Split.ts'
 
+/** A consumer of successors. Its functions return true if the search must stop. */
+export interface SuccessorSink {
+  /** Takes some successors, and may postpone their visits. */
+  readonly add: (successors: readonly Successor[]) => boolean
+  /** Performs the postponed visits. */
+  readonly flush: () => boolean
+}
+
 /**
- * Calls `visit` with batches of successors of `row`. Stops and returns true as soon
- * as `visit` returns true.
+ * Passes successors of `row` to `sink`, and returns true as soon as the sink does. A group flushes
+ * the sink before it evaluates an action. Otherwise, an action with millions of successors could
+ * delay the report of a violation in an earlier successor.
  */
-export type ActionGroup = (
-  row: Int32Array,
-  visit: (successors: readonly Successor[]) => boolean,
-) => boolean
+export type ActionGroup = (row: Int32Array, sink: SuccessorSink) => boolean
+
+type MemoizedAction = TrieMemoized<readonly Successor[]>
+
+const addSuccessors = (action: MemoizedAction, row: Int32Array, sink: SuccessorSink): boolean => {
+  const known = action.cached(row)
+  return known === undefined ? sink.flush() || sink.add(action.at(row)) : sink.add(known)
+}
 
 interface Member {
   readonly subaction: Subaction
@@ -76,7 +89,7 @@ const plainSuccessors =
 
 const plainGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): ActionGroup => {
   const plain = plainSuccessors(memoCompiler, members)
-  return (row, visit) => visit(plain(row))
+  return (row, sink) => sink.flush() || sink.add(plain(row))
 }
 
 const evaluation = (
@@ -84,7 +97,7 @@ const evaluation = (
   runs: readonly RecordedRun[],
   args: readonly Value[],
   plain: (row: Int32Array) => readonly Successor[],
-): Memoized<readonly Successor[]> =>
+): MemoizedAction =>
   createMemoized({
     recorder: memoCompiler.recorder,
     budget: memoCompiler.budget,
@@ -115,10 +128,10 @@ const staticGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): Ac
   if (runs === undefined) return plainGroup(memoCompiler, members)
   const plain = plainSuccessors(memoCompiler, members)
   const memoized = evaluation(memoCompiler, runs, [], plain)
-  return (row, visit) => visit(memoized.at(row))
+  return (row, sink) => addSuccessors(memoized, row, sink)
 }
 
-type Elements = readonly Memoized<readonly Successor[]>[]
+type Elements = readonly MemoizedAction[]
 
 /** Compiles a function that returns every combination of elements from the quantifier's domains. */
 const compileDomains = (
@@ -148,11 +161,11 @@ const dynamicGroup = (
   if (runs === undefined) return plainGroup(memoCompiler, members)
   const choices = compileDomains(memoCompiler, memoCompiler.linker, loop)
   const plainChoices = compileDomains(memoCompiler, memoCompiler.compiler.linker, loop)
-  const known = createValueTrie<Memoized<readonly Successor[]>>()
+  const known = createValueTrie<MemoizedAction>()
   const { next } = memoCompiler.compiled.specification
   // Only a result that cannot be cached needs these, so they are compiled on first use.
   let plainRuns: readonly ReturnType<typeof plainRunner>[] | undefined
-  const create = (args: readonly Value[]): Memoized<readonly Successor[]> =>
+  const create = (args: readonly Value[]): MemoizedAction =>
     evaluation(memoCompiler, runs, args, (row) => {
       const state = memoCompiler.decode(row)
       plainRuns ??= members.map(({ subaction }) =>
@@ -173,8 +186,11 @@ const dynamicGroup = (
     plain: (row) => elementsOf(plainChoices(memoCompiler.decode(row))),
     recorded: (state) => elementsOf(choices(state)),
   })
-  return (row, visit) => {
-    for (const element of elements.at(row)) if (visit(element.at(row))) return true
+  return (row, sink) => {
+    const cached = elements.cached(row)
+    if (cached === undefined && sink.flush()) return true
+    for (const element of cached ?? elements.at(row))
+      if (addSuccessors(element, row, sink)) return true
     return false
   }
 }

@@ -2,15 +2,20 @@
  * A `Stepper` backed by the memoization layer. Generating a successor takes a few table lookups and
  * one hash update per changed variable. After a complete search, the total state counts match the
  * plain stepper's exactly.
+ *
+ * The stepper collects a batch of cached successors before it visits them, so that the search can
+ * prefetch their slots in its table of states.
  */
 import { makeKeying } from '../explore/Keying.ts'
 import { rowHash } from '../explore/Stepper.ts'
-import type { Stepper, StateVisitor } from '../explore/Stepper.ts'
+import type { Prefetch, Stepper, StateVisitor } from '../explore/Stepper.ts'
 import type { Value } from '../values/Value.ts'
 import { createFormulas } from './Formulas.ts'
 import type { Formulas } from './Formulas.ts'
+import type { SuccessorSink } from './Groups.ts'
 import type { Memo } from './Memo.ts'
-import { applyStep, createAppliedStep } from './Steps.ts'
+import { addStep, applyStep, BATCH_SIZE, createStepBatch, undoStep } from './Steps.ts'
+import type { StepBatch } from './Steps.ts'
 import type { Successor } from './Successors.ts'
 
 interface StepTests {
@@ -46,6 +51,38 @@ const modelFormulasOf = (memo: Memo): ModelFormulas => {
   }
 }
 
+/** Returns a sink that adds each successor to `batch`, and calls `flush` when the batch is full. */
+const createSink = (
+  batch: StepBatch,
+  actions: readonly string[],
+  flush: SuccessorSink['flush'],
+): SuccessorSink => {
+  const indexOf = new Map(actions.map((name, index) => [name, index]))
+  return {
+    flush,
+    add: (successors) => {
+      for (let k = 0; k < successors.length; k++) {
+        const successor = successors[k] as Successor
+        if (successor.action < 0) successor.action = indexOf.get(successor.label?.name ?? '') ?? 0
+        addStep(batch, successor, successor.action)
+        if (batch.count === BATCH_SIZE && flush()) return true
+      }
+      return false
+    },
+  }
+}
+
+/** Passes the successors of `row` to `sink`, until the sink stops the search. */
+const expand = ({ next }: Memo, row: Int32Array, sink: SuccessorSink): void => {
+  try {
+    for (const group of next) if (group(row, sink)) return
+  } catch (error) {
+    // A violation in a postponed successor comes before an evaluation error in a later one.
+    if (!sink.flush()) throw error
+  }
+  sink.flush()
+}
+
 /** Returns a stepper that generates successors and checks formulas through `memo`. */
 export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
   const { compiled, width } = memo
@@ -59,16 +96,15 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
   const isKeyed = keying.key !== row
   const modelFormulas = modelFormulasOf(memo)
   const actions = [...new Set(compiled.instances.map(({ name }) => name))]
-  const indexOf = new Map(actions.map((name, index) => [name, index]))
-  const applied = createAppliedStep(width)
-  const { violates } = modelFormulas.constraints
   /**
    * A successor that violates a constraint is discarded, so its construction can stop early unless
    * an invariant or action property must be checked on it.
    */
   const { invariants, actionProperties } = compiled.specification
   const stopEarly = invariants.length === 0 && actionProperties.length === 0
-  let baseHash = 0
+  const batch = createStepBatch(pair, modelFormulas.constraints.violates, stopEarly)
+  let visit: StateVisitor = () => true
+  let prefetch: Prefetch | undefined
 
   const writeNext = (): void => {
     pair.set(row, width)
@@ -78,45 +114,44 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
     writeNext()
     return modelFormulas.actionConstraints.firstFalse(pair) < 0
   }
-  const isInModel = (): boolean =>
-    !applied.violatesConstraint && modelFormulas.constraints.othersHold(row) && isAllowedStep()
-  const actionOf = (successor: Successor): number => {
-    if (successor.action < 0) successor.action = indexOf.get(successor.label?.name ?? '') ?? 0
-    return successor.action
-  }
-  const step = (successor: Successor, visit: StateVisitor): boolean => {
-    applyStep(successor, row, violates, applied, stopEarly)
-    const inModel = isInModel()
-    const hash = (baseHash + applied.hash) | 0
-    const key = isKeyed && inModel ? keying.write(hash) : hash
-    const stop = visit(actionOf(successor), key, inModel)
-    const { changed, count } = applied
-    for (let k = 0; k < count; k++) row[changed[k] as number] = pair[changed[k] as number] as number
+  const visitStep = (step: number): boolean => {
+    const action = batch.actions[step] as number
+    const isViolating = batch.violations[step] !== 0
+    if (isViolating && stopEarly) return visit(action, 0, false)
+    applyStep(batch, step, row)
+    const inModel = !isViolating && modelFormulas.constraints.othersHold(row) && isAllowedStep()
+    const hash = batch.hashes[step] as number
+    const stop = visit(action, isKeyed && inModel ? keying.write(hash) : hash, inModel)
+    undoStep(batch, step, row)
     return stop
   }
-  const stepAll = (successors: readonly Successor[], visit: StateVisitor): boolean => {
-    for (const successor of successors) if (step(successor, visit)) return true
+  const sink = createSink(batch, actions, () => {
+    const { count } = batch
+    batch.count = 0
+    if (!isKeyed) prefetch?.(batch.hashes, count)
+    for (let step = 0; step < count; step++) if (visitStep(step)) return true
     return false
-  }
+  })
 
   return {
     width,
     row,
     key: keying.key,
     actions,
-    initialStates: (visit) => {
+    initialStates: (visitInitial) => {
       for (const state of compiled.initialStates()) {
         row.set(memo.rowOf(state))
         const hash = rowHash(row, 0, width)
         const inModel = modelFormulas.constraints.firstFalse(row) < 0
-        if (visit(0, inModel ? keying.write(hash) : hash, inModel)) return
+        if (visitInitial(0, inModel ? keying.write(hash) : hash, inModel)) return
       }
     },
-    successors: (rows, offset, visit) => {
+    successors: (rows, offset, visitor, _level, prefetcher) => {
       for (let v = 0; v < width; v++) row[v] = pair[v] = rows[offset + v] as number
-      baseHash = rowHash(row, 0, width)
-      const each = (successors: readonly Successor[]): boolean => stepAll(successors, visit)
-      for (const group of memo.next) if (group(pair, each)) return
+      batch.fromHash = rowHash(row, 0, width)
+      visit = visitor
+      prefetch = prefetcher
+      expand(memo, pair, sink)
     },
     violatedInvariant: () => modelFormulas.invariants.firstFalse(row),
     violatedInitialPredicate: () => modelFormulas.initial.firstFalse(row),

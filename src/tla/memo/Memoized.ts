@@ -13,6 +13,11 @@ export interface Memoized<L> {
   isPlain: () => boolean
 }
 
+export interface TrieMemoized<L> extends Memoized<L> {
+  /** Returns the same as `at` if the result is cached, and otherwise undefined. */
+  cached: (row: Int32Array) => L | undefined
+}
+
 export interface Evaluation<L> {
   readonly recorder: ReadRecorder
   readonly budget: MemoBudget
@@ -30,7 +35,7 @@ const missesPerCheck = 512
 const minLookupsPerMiss = 5
 
 /** Returns a memoized form of `evaluation`, backed by its own trie of reads. */
-export const createMemoized = <L>(evaluation: Evaluation<L>): Memoized<L> => {
+export const createMemoized = <L>(evaluation: Evaluation<L>): TrieMemoized<L> => {
   const { recorder, budget, decode, recorded, plain } = evaluation
   let trie = createTrie<L>()
   let lookups = 0
@@ -66,6 +71,11 @@ export const createMemoized = <L>(evaluation: Evaluation<L>): Memoized<L> => {
   }
   return {
     isPlain: () => isPlain,
+    cached: (row) => {
+      const known = find(trie, row)
+      if (known !== undefined) lookups++
+      return known
+    },
     at: (row) => {
       if (isPlain) return plain(row)
       lookups++

@@ -1,5 +1,5 @@
 /**
- * The hot path that applies a successor's writes to a row. An entry in an update's table holds
+ * The hot path that turns successors into writes to a row. An entry in an update's table holds
  * the next value ID, the change to the row's hash, and whether the new value violates a constraint,
  * so one lookup yields all three.
  */
@@ -7,7 +7,6 @@ import { cellHash } from '../explore/Stepper.ts'
 import { resultFor } from './Columns.ts'
 import type { MemoColumn } from './Columns.ts'
 import { CHECK, entryOf, HASH_DELTA, RESULT, store } from './ResultTable.ts'
-import { writtenId } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 
 /** The values of an entry's CHECK field, once it is set. */
@@ -29,77 +28,101 @@ const fill = (column: MemoColumn, old: number, violates: Violates): number => {
   return at
 }
 
-export interface AppliedStep {
-  /** The amount to add to the hash of the old row to get the hash of the new row. */
-  hash: number
-  /** The indexes of the changed variables. Only the first `count` entries are valid. */
-  readonly changed: Int32Array
+/** The maximum number of steps in a batch. */
+export const BATCH_SIZE = 32
+
+/** Steps from one state, which have been computed but not yet visited. */
+export interface StepBatch {
+  /** The state from which the steps start, and the hash of that row. */
+  readonly from: Int32Array
+  fromHash: number
+  readonly violates: Violates
+  /** True if a step that violates a constraint may lack some of its writes. */
+  readonly stopEarly: boolean
   count: number
-  violatesConstraint: boolean
+  /** For each step, the index of its action. */
+  readonly actions: Int32Array
+  /** For each step, the hash of the new row, or 0 if there is nothing to prefetch because of a violation. */
+  readonly hashes: Int32Array
+  /** For each step, nonzero if a new value violates a constraint. */
+  readonly violations: Int32Array
+  /** Step k has the writes from `bounds[k]` up to `bounds[k + 1]`. */
+  readonly bounds: Int32Array
+  /** For each write, the variable and the ID of its new value. */
+  readonly cells: Int32Array
+  readonly ids: Int32Array
 }
 
-export const createAppliedStep = (width: number): AppliedStep => ({
-  hash: 0,
-  changed: new Int32Array(width),
+export const createStepBatch = (
+  from: Int32Array,
+  violates: Violates,
+  stopEarly: boolean,
+): StepBatch => ({
+  from,
+  fromHash: 0,
+  violates,
+  stopEarly,
   count: 0,
-  violatesConstraint: false,
+  actions: new Int32Array(BATCH_SIZE),
+  hashes: new Int32Array(BATCH_SIZE),
+  violations: new Int32Array(BATCH_SIZE),
+  bounds: new Int32Array(BATCH_SIZE + 1),
+  cells: new Int32Array(BATCH_SIZE * from.length),
+  ids: new Int32Array(BATCH_SIZE * from.length),
 })
 
-const applyPlain = (
-  successor: Successor,
-  row: Int32Array,
-  violates: Violates,
-  applied: AppliedStep,
-): void => {
-  successor.cells.forEach((cell, k) => {
-    const old = row[cell] as number
-    const id = writtenId(successor, k, old)
-    if (id === old) return
-    row[cell] = id
-    applied.hash = (applied.hash + cellHash(cell, id) - cellHash(cell, old)) | 0
-    applied.violatesConstraint ||= violates(cell, id)
-    applied.changed[applied.count++] = cell
-  })
-}
-
-/**
- * Applies `successor` to `row` in place and describes the changes in `applied`. If `stopEarly` is
- * set, it may stop at the first value that violates a constraint, leaving `row` partly updated.
- */
-export const applyStep = (
-  successor: Successor,
-  row: Int32Array,
-  violates: Violates,
-  applied: AppliedStep,
-  stopEarly: boolean,
-): void => {
-  applied.hash = 0
-  applied.count = 0
-  applied.violatesConstraint = false
-  const { updates } = successor
-  if (updates.length === 0) {
-    applyPlain(successor, row, violates, applied)
-    return
-  }
-  let hash = 0
-  let violated = 0
-  let count = 0
+/** Appends the step to `successor` to a batch that is not full. If it throws, it appends nothing. */
+export const addStep = (batch: StepBatch, successor: Successor, action: number): void => {
+  const { from, violates, stopEarly, count, cells, ids } = batch
+  const { updates, constants } = successor
+  let hash = batch.fromHash
+  let violation = 0
+  let end = batch.bounds[count] as number
   for (let k = 0; k < updates.length; k++) {
     const column = updates[k] as MemoColumn
     const { cell, table } = column
-    const old = row[cell] as number
+    const old = from[cell] as number
     let at = entryOf(table, old)
     if (table.entries[at + CHECK] === 0) at = fill(column, old, violates)
     const { entries } = table
-    const id = (entries[at + RESULT] as number) - 1
-    if (id === old) continue
-    row[cell] = id
+    cells[end] = cell
+    ids[end++] = (entries[at + RESULT] as number) - 1
     hash = (hash + (entries[at + HASH_DELTA] as number)) | 0
-    violated |= (entries[at + CHECK] as number) & VIOLATES
-    applied.changed[count++] = cell
-    if (stopEarly && violated !== 0) break
+    violation |= (entries[at + CHECK] as number) & VIOLATES
+    if (stopEarly && violation !== 0) break
   }
-  applied.hash = hash
-  applied.count = count
-  applied.violatesConstraint = violated !== 0
+  for (let k = 0; k < constants.length; k++) {
+    const cell = successor.cells[k] as number
+    const id = constants[k] as number
+    cells[end] = cell
+    ids[end++] = id
+    hash = (hash + cellHash(cell, id) - cellHash(cell, from[cell] as number)) | 0
+    if (violation === 0 && violates(cell, id)) violation = VIOLATES
+  }
+  batch.actions[count] = action
+  batch.hashes[count] = violation === 0 ? hash : 0
+  batch.violations[count] = violation
+  batch.bounds[count + 1] = end
+  batch.count++
+}
+
+/** Applies the writes of a step to `row`, which must equal `batch.from`. */
+export const applyStep = (
+  { bounds, cells, ids }: StepBatch,
+  step: number,
+  row: Int32Array,
+): void => {
+  const end = bounds[step + 1] as number
+  for (let k = bounds[step] as number; k < end; k++) row[cells[k] as number] = ids[k] as number
+}
+
+/** Reverts `applyStep`. */
+export const undoStep = (
+  { bounds, cells, from }: StepBatch,
+  step: number,
+  row: Int32Array,
+): void => {
+  const end = bounds[step + 1] as number
+  for (let k = bounds[step] as number; k < end; k++)
+    row[cells[k] as number] = from[cells[k] as number] as number
 }

@@ -75,7 +75,7 @@ export const plainSuccessor = (
 }
 
 /** Returns the value ID that the successor's k-th write stores, given the current ID `old`. */
-export const writtenId = (successor: Successor, k: number, old: number): number => {
+const writtenId = (successor: Successor, k: number, old: number): number => {
   const update = successor.updates[k]
   return update === undefined ? (successor.constants[k] as number) : resultFor(update, old) - 1
 }

@@ -3,7 +3,7 @@ import { explore } from '../../../src/tla/Tla.ts'
 import type { CompiledSpec, Exploration, State } from '../../../src/tla/Tla.ts'
 import { exploreWithStepper } from '../../../src/tla/explore/Explore.ts'
 import { makePlainStepper } from '../../../src/tla/explore/PlainStepper.ts'
-import { createBudget } from '../../../src/tla/memo/Budget.ts'
+import { createBudget, estimatedBytes } from '../../../src/tla/memo/Budget.ts'
 import type { MemoBudget } from '../../../src/tla/memo/Budget.ts'
 import { createFormulas } from '../../../src/tla/memo/Formulas.ts'
 import { createMemo } from '../../../src/tla/memo/Memo.ts'
@@ -17,6 +17,7 @@ import {
   store,
 } from '../../../src/tla/memo/ResultTable.ts'
 import type { ResultTable } from '../../../src/tla/memo/ResultTable.ts'
+import { BATCH_SIZE } from '../../../src/tla/memo/Steps.ts'
 import { writeSuccessor } from '../../../src/tla/memo/Successors.ts'
 import type { Value } from '../../../src/tla/values/Value.ts'
 import { compileSource } from '../compile/compileModel.ts'
@@ -174,7 +175,7 @@ const countsOf = ({ outcome }: Exploration): readonly unknown[] => [
   outcome.depth,
 ]
 
-for (const limit of ['tableBytes', 'trieBytes'])
+for (const limit of ['tableBytes', 'trieBytes', 'shortcutBytes'])
   test(`state counts are unchanged when memoization reaches its limit of ${limit}`, async (t) => {
     const compiled = await compileSource('Mail', mail, bounded)
     const plain = exploreWithStepper(compiled, makePlainStepper(compiled))
@@ -184,6 +185,61 @@ for (const limit of ['tableBytes', 'trieBytes'])
       t.deepEqual(countsOf(exploreWithStepper(compiled, stepper)), countsOf(plain))
     }
   })
+
+test('the shortcuts of a search stop growing at their budget', async (t) => {
+  const compiled = await compileSource('Mail', mail, bounded)
+  const bytesUsed = (shortcutBytes: number): number => {
+    const budget = createBudget({ shortcutBytes })
+    exploreWithStepper(compiled, makeMemoStepper(createMemo(compiled, budget)))
+    return shortcutBytes - budget.shortcutBytes
+  }
+  t.true(bytesUsed(1_000_000) > 4000)
+  t.true(bytesUsed(1000) < 2000)
+})
+
+const counter = (next: string): string => `---- MODULE Counter ----
+EXTENDS Naturals
+VARIABLE x
+Init == x = 0
+Next == ${next}
+Below4 == x < 4
+Below200 == x < 200
+====`
+
+for (const successors of [BATCH_SIZE - 1, BATCH_SIZE, BATCH_SIZE + 1, 3 * BATCH_SIZE])
+  test(`a state with ${String(successors)} successors has the same counts as without memoization`, async (t) => {
+    const spec = counter(`\\E k \\in 1..${String(successors)} : x' = x + k`)
+    const compiled = await compileSource('Counter', spec, `${config}CONSTRAINT Below200\n`)
+    const memoized = exploreWithStepper(compiled, makeMemoStepper(createMemo(compiled)))
+    t.deepEqual(
+      countsOf(memoized),
+      countsOf(exploreWithStepper(compiled, makePlainStepper(compiled))),
+    )
+    t.is(memoized.outcome.generated, 1 + 200 * successors)
+  })
+
+test('the search reports a violation or an evaluation error, whichever successor comes first', async (t) => {
+  const [increment, divide] = ["x' = x + 1", "x' = x + 0 * (1 \\div (3 - x))"]
+  const endingOf = async (next: string) => {
+    const compiled = await compileSource('Counter', counter(next), `${config}INVARIANT Below4\n`)
+    return exploreWithStepper(compiled, makeMemoStepper(createMemo(compiled))).outcome.ending._tag
+  }
+  t.is(await endingOf(`${increment} \\/ ${divide}`), 'Violated')
+  t.is(await endingOf(`${divide} \\/ ${increment}`), 'EvaluationError')
+})
+
+test('the search does not evaluate the actions after a cached successor that is a violation', async (t) => {
+  const next = "(\\E k \\in {1} : x' = x + k) \\/ (\\E k \\in {3} : x = k /\\ x' \\in 5..1000)"
+  const compiled = await compileSource('Counter', counter(next), `${config}INVARIANT Below4\n`)
+  const budget = createBudget()
+  const { trieBytes } = budget
+  const memo = createMemo(compiled, budget)
+  const { states } = exploreWithStepper(compiled, makeMemoStepper(memo))
+  t.deepEqual(states, [[0], [1], [2], [3], [4]])
+  t.is(memo.next.length, 2)
+  // The second action would have created an update for each of its successors.
+  t.true(trieBytes - budget.trieBytes < 100 * estimatedBytes.column)
+})
 
 test('the result tables of a search stay within their budget', async (t) => {
   const compiled = await compileSource('Mail', mail, bounded)
