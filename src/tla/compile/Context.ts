@@ -183,16 +183,16 @@ export const createLinker = (shared: Shared, flavor: Flavor): Linker => {
   const link = (make: (context: CodegenContext) => string): unknown => {
     const js = compiled(make)
     const imports = [...usesFunction].map((name) => `const ${name}=F.${name};`).join('')
-    const library = Object.keys(shared.library).join(',')
-    const source = `'use strict';const {${library}}=L;${header(unit, embedding.positions)}${imports}${unit.lines.join('\n')}\nreturn ${js}`
+    const source = `'use strict';${header(unit, embedding.positions)}${imports}${unit.lines.join('\n')}\nreturn ${js}`
     for (const name of names.values()) linked.add(name)
     reset()
-    const build = new Function('L', 'E', 'F', source) as (
-      library: unknown,
+    // The library is passed as parameters, because an unused parameter takes no time to compile.
+    const build = new Function('E', 'F', ...Object.keys(shared.library), source) as (
       embedded: readonly Embedded[],
       functions: Record<string, unknown>,
+      ...library: readonly unknown[]
     ) => unknown
-    return build(shared.library, embedding.objects, functions)
+    return build(embedding.objects, functions, ...Object.values(shared.library))
   }
   return { context, link }
 }

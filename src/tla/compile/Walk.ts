@@ -8,16 +8,19 @@ export const isExpr = (arg: Argument): arg is Expr =>
   arg.kind !== 'BuiltinRef' &&
   arg.kind !== 'BinderRef'
 
-const argumentsOf = (expr: Expr): readonly Argument[] =>
-  expr.kind === 'Apply' || expr.kind === 'ApplyLocal' || expr.kind === 'Builtin' ? expr.args : []
+/** Returns the arguments that `expr` passes as operators. */
+const operatorArguments = (expr: Expr): readonly Argument[] => {
+  if (expr.kind !== 'Apply' && expr.kind !== 'ApplyLocal' && expr.kind !== 'Builtin') return []
+  return expr.args.filter((arg) => !isExpr(arg))
+}
 
 /** Returns the definitions that `expr` itself applies or passes as operator arguments. */
-const definitionsUsed = (expr: Expr): readonly OperatorDefinition[] => [
-  ...(expr.kind === 'Apply' ? [expr.definition] : []),
-  ...argumentsOf(expr)
-    .filter((arg) => arg.kind === 'DefinitionRef')
-    .map((arg) => arg.definition),
-]
+const definitionsUsed = (expr: Expr): readonly OperatorDefinition[] => {
+  const used = expr.kind === 'Apply' ? [expr.definition] : []
+  for (const arg of operatorArguments(expr))
+    if (arg.kind === 'DefinitionRef') used.push(arg.definition)
+  return used
+}
 
 /** Returns the direct subexpressions of `expr`. A LET's definitions come before its body. */
 export const childrenOf = (expr: Expr): readonly Expr[] => {
@@ -124,18 +127,17 @@ export const boundIn = (expr: Expr): readonly Binder[] => {
     case 'Apply':
     case 'ApplyLocal':
     case 'Builtin':
-      return expr.args.flatMap((arg) => (arg.kind === 'Lambda' ? arg.params : []))
+      return operatorArguments(expr).flatMap((arg) => (arg.kind === 'Lambda' ? arg.params : []))
     default:
       return []
   }
 }
 
-const bindersUsed = (expr: Expr): readonly Binder[] => [
-  ...(expr.kind === 'Local' || expr.kind === 'ApplyLocal' ? [expr.binder] : []),
-  ...argumentsOf(expr)
-    .filter((arg) => arg.kind === 'BinderRef')
-    .map((arg) => arg.binder),
-]
+const bindersUsed = (expr: Expr): readonly Binder[] => {
+  const used = expr.kind === 'Local' || expr.kind === 'ApplyLocal' ? [expr.binder] : []
+  for (const arg of operatorArguments(expr)) if (arg.kind === 'BinderRef') used.push(arg.binder)
+  return used
+}
 
 const collectFree = (
   expr: Expr,
