@@ -47,9 +47,14 @@ interface Change {
 const makeMessages = (projection: SpecProjection) => {
   const ids = makeValueIds()
   const messages: Message[] = []
+  /** The IDs of the objects in `messages`. A step reports the same object that it received. */
+  const numbers = new Map<Message, number>()
   const valueNumber = (value: Value): number => {
     const number = ids.idOf(value)
-    if (number === messages.length) messages.push(deepFreeze(projection.gammaMessage(value)))
+    if (number < messages.length) return number
+    const created = deepFreeze(projection.gammaMessage(value))
+    messages.push(created)
+    numbers.set(created, number)
     return number
   }
   const message = (number: number): Message => {
@@ -62,7 +67,7 @@ const makeMessages = (projection: SpecProjection) => {
     message,
     value: ids.valueOf,
     numberOf: (given: Message): number => {
-      const number = valueNumber(projection.alphaMessage(given))
+      const number = numbers.get(given) ?? valueNumber(projection.alphaMessage(given))
       if (!sameStructure(message(number), given)) {
         throw new Error(
           'gamma(alpha(m)) does not match m: a message has a field that the specification does not model',
@@ -78,6 +83,7 @@ const makeChanges = () => {
   const changes: Change[] = [{ consumed: -1, sent: [] }]
   return {
     number: (consumed: number, sent: readonly number[]): number => {
+      if (consumed < 0 && sent.length === 0) return NO_CHANGE
       const sorted = sent.toSorted((a, b) => a - b)
       const key = `${String(consumed)}:${sorted.join(',')}`
       const known = numbers.get(key)

@@ -15,6 +15,7 @@ import {
   kindOf,
   parametersOf,
 } from '../mapping/Correspondence.ts'
+import { type EnvironmentGuard, environmentGuards } from '../mapping/Environment.ts'
 import type { Bags } from './Bags.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 
@@ -29,6 +30,8 @@ export interface ActionInstance {
   readonly message: number
   /** The ID of the message that the action removes from the network, or -1 if it removes none. */
   readonly consumed: number
+  /** The action's cluster-wide guard, if it has one. */
+  readonly environment: EnvironmentGuard | undefined
   /** The handle that `SpecRunner.run` takes for this instance. */
   readonly handle: number
 }
@@ -106,6 +109,7 @@ export const makeBindings = (
       serverIndex: kind === 'network' ? -1 : atoms.serverIds.indexOf(actor),
       message,
       consumed: consumes(label.action) ? message : -1,
+      environment: environmentGuards[label.action],
       handle: spec.bind(label.action, argumentsOf(label, message)),
     }
   }

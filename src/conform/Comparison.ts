@@ -6,7 +6,6 @@
 import { TlaError } from '../tla/Embedding.ts'
 import type { Message } from '../raft/Message.ts'
 import { boundNames } from '../mapping/Correspondence.ts'
-import { environmentGuards } from '../mapping/Environment.ts'
 import type { Bags } from './Bags.ts'
 import type { Bindings, ActionInstance } from './Bindings.ts'
 import type { CoreResult, CoreRules } from './CoreRules.ts'
@@ -115,9 +114,8 @@ const networkResult = (bags: Bags, { label, message }: ActionInstance): CoreResu
 export const isBlockedByEnvironment = (
   { states, bags, messagesCell }: Sides,
   current: CurrentState,
-  { label }: ActionInstance,
+  { label, environment }: ActionInstance,
 ): boolean => {
-  const environment = environmentGuards[label.action]
   if (environment === undefined) return false
   const servers = Array.from(current.servers, states.server)
   const messages = (): readonly Message[] =>

@@ -3,16 +3,24 @@
  * only one server's state, so they are memoized by these IDs. Lookup tables split a cluster state
  * into server states and join them again.
  */
-import { type Interner, makeValueIds, type ValueIds } from '../tla/Embedding.ts'
+import {
+  type Interner,
+  makeStateTable,
+  makeValueIds,
+  rowHash,
+  type ValueIds,
+} from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 import type { Disk, Server } from '../raft/Server.ts'
-import { contentOf } from '../raft/Log.ts'
+import { contentOf, type Log } from '../raft/Log.ts'
 import type { Atoms } from '../mapping/Atoms.ts'
 import {
   partOf,
+  type ProjectedServer,
   type SpecProjection,
   serverNames,
   serverValues,
+  type ServerValues,
   type ServerVariable,
   serverVariables,
 } from '../mapping/Projection.ts'
@@ -27,11 +35,11 @@ export interface ServerStates {
   /** Returns the server state with the given ID, in the core's representation and frozen. */
   readonly server: (state: number) => Server
   /**
-   * Returns the ID of a server state that the core computed.
+   * Returns the ID of a server state that the core computed from the state with ID `from`.
    *
    * @throws Error if the state does not survive a round trip through its TLA+ values
    */
-  readonly number: (serverIndex: number, server: Server) => number
+  readonly number: (serverIndex: number, server: Server, from: number) => number
   /** Updates `row` in place, changing one server's state from ID `from` to ID `to`. */
   readonly move: (row: Int32Array, serverIndex: number, from: number, to: number) => void
 }
@@ -120,34 +128,27 @@ export const withLogContents = <A extends Disk>(disk: A) => ({
   stored: disk.stored.map(contentOf),
 })
 
-interface ServerStateRecord {
-  readonly server: Server
-  readonly parts: Int32Array
+const sameLog = (a: Log, b: Log): boolean => a === b || sameStructure(contentOf(a), contentOf(b))
+
+const sameField = <A extends Disk>(a: A, b: A, name: keyof A): boolean => {
+  if (name === 'log') return sameLog(a.log, b.log)
+  if (name !== 'stored') return sameStructure(a[name], b[name])
+  return (
+    a.stored.length === b.stored.length &&
+    a.stored.every((log, k) => sameLog(log, b.stored[k] as Log))
+  )
 }
 
 /**
- * Returns a function that maps a server index and the value IDs of the server's variables to a
- * state ID, calling `create` for a new state. The lookup uses a trie.
+ * Returns true if two servers or disks are equal after `withLogContents`. It takes no time for the
+ * fields that they share.
  */
-const makeNumbering = (servers: number) => {
-  const links = makeIntPairs()
-  const states = new Map<number, number>()
-  let last = servers
-  const linkOf = (from: number, part: number): number => {
-    const found = links.get(from, part)
-    if (found >= 0) return found
-    links.add(from, part, ++last)
-    return last
-  }
-  return (serverIndex: number, parts: Int32Array, create: () => number): number => {
-    let link = serverIndex
-    for (let k = 0; k < parts.length; k++) link = linkOf(link, parts[k] as number)
-    const found = states.get(link)
-    if (found !== undefined) return found
-    const created = create()
-    states.set(link, created)
-    return created
-  }
+export const sameContents = <A extends Disk>(a: A, b: A): boolean => {
+  const names = Object.keys(a) as (keyof A)[]
+  return (
+    names.length === Object.keys(b).length &&
+    names.every((name) => Object.hasOwn(b, name) && sameField(a, b, name))
+  )
 }
 
 export const makeServerStates = (
@@ -158,46 +159,54 @@ export const makeServerStates = (
 ): ServerStates => {
   const columns = columnsOf(space)
   const servers = atoms.serverIds.length
-  const numbering = makeNumbering(servers)
-  const known: ServerStateRecord[] = []
-  const parts = new Int32Array(columns.length)
+  /** The ID of each variable's value on one server, followed by the index of that server. */
+  const parts = new Int32Array(columns.length + 1)
+  /** The `parts` of each known state. */
+  const table = makeStateTable(parts.length, parts.length, true)
+  const known: ProjectedServer[] = []
 
-  const find = (state: number): ServerStateRecord => {
+  const find = (state: number): ProjectedServer => {
     const found = known[state]
     if (found === undefined) throw new Error(`unknown server state ID ${String(state)}`)
     return found
+  }
+
+  const valuesInParts = (): ServerValues => {
+    const byName = new Map(
+      columns.map(({ name, parts: ids }, k) => [name, ids.valueOf(parts[k] as number)]),
+    )
+    return serverValues((name) => byName.get(name) as Value, serverNames)
   }
 
   /**
    * Returns the ID of a server's state, assigning a new ID if necessary. The caller must first fill
    * `parts` with the ID of each variable's value on that server.
    */
-  const numberOf = (serverIndex: number): number =>
-    numbering(serverIndex, parts, () => {
-      const own = parts.slice()
-      const byName = new Map(
-        columns.map(({ name, parts: ids }, k) => [name, ids.valueOf(own[k] as number)]),
-      )
-      const values = serverValues((name) => byName.get(name) as Value, serverNames)
-      const server = deepFreeze(
-        projection.gammaServer(atoms.serverIds[serverIndex] as string, values),
-      )
-      return known.push({ server, parts: own }) - 1
-    })
+  const numberOf = (serverIndex: number, given?: ServerValues, from?: ProjectedServer): number => {
+    parts[columns.length] = serverIndex
+    const hash = rowHash(parts, 0, parts.length)
+    const found = table.find(parts, hash)
+    if (found >= 0) return found
+    const values = given ?? valuesInParts()
+    const server = projection.gammaServer(atoms.serverIds[serverIndex] as string, values, from)
+    known.push({ server: deepFreeze(server), values })
+    return table.add(parts, parts, hash, -1)
+  }
 
   return {
     at: (row, serverIndex) => {
-      for (const [k, column] of columns.entries()) {
+      for (let k = 0; k < columns.length; k++) {
+        const column = columns[k] as Column
         parts[k] = splitColumn(column, servers, row[column.cell] as number, serverIndex)
       }
       return numberOf(serverIndex)
     },
     server: (state) => find(state).server,
-    number: (serverIndex, server) => {
-      const values = projection.alphaServer(server)
-      for (const [k, column] of columns.entries()) parts[k] = column.parts.idOf(values[column.name])
-      const state = numberOf(serverIndex)
-      if (!sameStructure(withLogContents(find(state).server), withLogContents(server))) {
+    number: (serverIndex, server, from) => {
+      const values = projection.alphaServer(server, find(from))
+      columns.forEach((column, k) => (parts[k] = column.parts.idOf(values[column.name])))
+      const state = numberOf(serverIndex, values, find(from))
+      if (!sameContents(find(state).server, server)) {
         throw new Error(
           'gamma(alpha(s)) does not match s: a server has a field that the specification does not model',
         )
@@ -206,12 +215,14 @@ export const makeServerStates = (
     },
     move: (row, serverIndex, from, to) => {
       if (from === to) return
-      const before = find(from).parts
-      const after = find(to).parts
+      const before = table.chunkOf(from)
+      const after = table.chunkOf(to)
+      const beforeOffset = table.offsetOf(from)
+      const afterOffset = table.offsetOf(to)
       for (let k = 0; k < columns.length; k++) {
-        const column = columns[k]
-        const part = after[k] as number
-        if (column === undefined || before[k] === part) continue
+        const part = after[afterOffset + k] as number
+        if (before[beforeOffset + k] === part) continue
+        const column = columns[k] as Column
         row[column.cell] = joinColumn(
           column,
           atoms,

@@ -88,24 +88,26 @@ export interface ConformResult {
   readonly safety?: RunSafety
 }
 
-const instancesAt = function* (run: Search): Generator<number> {
-  const { bindings, bags, messagesCell } = run.setup.sides
-  yield* bindings.fixed
-  for (const message of bags.messagesOf(run.current.row[messagesCell] as number)) {
-    yield* bindings.ofMessage(message)
-  }
-}
-
-/** Compares every action instance in one state. Returns the first mismatch, if any. */
-const compareAt = (run: Search, state: number): ConformFinding | undefined => {
-  goTo(run, state)
-  for (const instance of instancesAt(run)) {
+/** Compares action instances in the current state. Returns the first mismatch, if any. */
+const compareEach = (run: Search, instances: readonly number[]): ConformFinding | undefined => {
+  for (const instance of instances) {
     const result = run.comparison.compare(instance)
     if (isFinding(result)) return result
     const found = result ? visit(run, instance) : undefined
     if (found !== undefined) return found
   }
   return undefined
+}
+
+/** Compares every action instance in one state. Returns the first mismatch, if any. */
+const compareAt = (run: Search, state: number): ConformFinding | undefined => {
+  const { bindings, bags, messagesCell } = run.setup.sides
+  goTo(run, state)
+  let found = compareEach(run, bindings.fixed)
+  if (found !== undefined) return found
+  for (const message of bags.messagesOf(run.current.row[messagesCell] as number))
+    found ??= compareEach(run, bindings.ofMessage(message))
+  return found
 }
 
 /** Runs the breadth-first search until it finishes, finds a mismatch, or reaches `maxStates`. */

@@ -52,7 +52,7 @@ export const directSpecRunner = (machine: CompiledSpec): SpecRunner => {
       const instance = bound[handle]
       if (instance === undefined) throw new Error(`unknown action handle ${String(handle)}`)
       const successors = instance.action.run(instance.args, state)
-      const [first] = successors
+      const first = successors[0]
       if (first !== undefined) space.encode(first, next)
       return successors.length
     },

@@ -58,7 +58,7 @@ export const memoSpecRunner = (machine: CompiledSpec): SpecRunner => {
       const instance = bound[handle]
       if (instance === undefined) throw new Error(`unknown action handle ${String(handle)}`)
       const successors = instance.at(current)
-      const [first] = successors
+      const first = successors[0]
       if (first !== undefined) writeSuccessor(first, current, next)
       return successors.length
     },

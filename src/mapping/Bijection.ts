@@ -32,21 +32,22 @@ export const sequenceOf = <A>(interner: Interner, of: Bijection<A>): Bijection<r
 
 export type Bijections<A> = { readonly [K in keyof A]: Bijection<A[K]> }
 
-export const alphaEach = <A extends object>(each: Bijections<A>, of: A) =>
-  Object.fromEntries(keysOf(each).map((name) => [name, each[name].alpha(of[name])])) as {
-    readonly [K in keyof A]: Value
-  }
+/** Returns a record with the keys of `of`. It is several times faster than `Object.fromEntries`. */
+const mapKeys = <A extends object, B>(of: A, valueOf: (name: keyof A & string) => B) => {
+  const record = {} as Record<keyof A, B>
+  for (const name in of) record[name] = valueOf(name)
+  return record
+}
+
+export const alphaEach = <A extends object>(
+  each: Bijections<A>,
+  of: A,
+): { readonly [K in keyof A]: Value } => mapKeys(each, (name) => each[name].alpha(of[name]))
 
 export const gammaEach = <A extends object>(
   each: Bijections<A>,
   valueOf: (name: keyof A & string) => Value,
-): A => Object.fromEntries(keysOf(each).map((name) => [name, each[name].gamma(valueOf(name))])) as A
-
-const keysOf = <A extends object>(of: A): readonly (keyof A & string)[] => {
-  const names: (keyof A & string)[] = []
-  for (const name in of) names.push(name)
-  return names
-}
+): A => mapKeys(each, (name) => each[name].gamma(valueOf(name))) as A
 
 /**
  * Returns a bijection for records with exactly the given fields. The field names are sorted once
@@ -56,7 +57,7 @@ export const recordOf = <A extends object>(
   interner: Interner,
   fields: Bijections<A>,
 ): RecordBijection<A> => {
-  const names = keysOf(fields)
+  const names = Object.keys(fields)
   const keys = interner.set(names.map(interner.string))
   interner.pin(keys)
   const sorted = keys.items.map((key) => textOf(key) as keyof A & string)

@@ -9,10 +9,10 @@
  */
 import { match } from 'ts-pattern'
 import type { Message } from '../raft/Message.ts'
-import { appendAll, startAfter, toEntries } from '../raft/Log.ts'
+import { appendAll, type Entry, startAfter, toEntries } from '../raft/Log.ts'
 import type { ServerId } from '../raft/Scalars.ts'
 import type { Constants } from '../raft/Constants.ts'
-import type { Role, Server } from '../raft/Server.ts'
+import type { Role, Server, Snapshot } from '../raft/Server.ts'
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 import { variablesOf } from '../trace/Observe.ts'
@@ -85,11 +85,21 @@ export interface ClusterState {
 /** A state of the specification, as a record with one TLA+ value per variable. */
 export type SpecVariables = Readonly<Record<'messages' | ServerVariable, Value>>
 
+/** A server's state in both representations. */
+export interface ProjectedServer {
+  readonly server: Server
+  readonly values: ServerValues
+}
+
 export interface SpecProjection {
   readonly alphaMessage: (message: Message) => Value
   readonly gammaMessage: (value: Value) => Message
-  readonly alphaServer: (server: Server) => ServerValues
-  readonly gammaServer: (id: ServerId, values: ServerValues) => Server
+  /**
+   * Both directions accept another state of the same server, such as the previous one. They are then
+   * faster, because they convert only the fields that differ, and share the others with `similar`.
+   */
+  readonly alphaServer: (server: Server, similar?: ProjectedServer) => ServerValues
+  readonly gammaServer: (id: ServerId, values: ServerValues, similar?: ProjectedServer) => Server
   readonly alphaNetwork: (network: InFlightMessages) => Value
   readonly gammaNetwork: (value: Value) => InFlightMessages
   readonly alpha: (cluster: ClusterState) => SpecVariables
@@ -115,41 +125,73 @@ const roleProjection = ({ forEach }: KindProjection) => {
 
 type ServerProjection = Pick<SpecProjection, 'alphaServer' | 'gammaServer'>
 
-const serverProjection = (
+const alphaServerOf = (
   constants: Constants,
   kinds: KindProjection,
-  interner: Interner,
-): ServerProjection => {
+  storedLogs: Bijection<readonly (readonly Entry[])[]>,
+): ServerProjection['alphaServer'] => {
+  const { entries, snapshot, machine, incoming } = kinds
+  const plain = kinds.forEach(variables)
+  return (server, similar) => {
+    const known = (field: keyof Server): ServerValues | undefined =>
+      similar && similar.server[field] === server[field] ? similar.values : undefined
+    const ofRole = known('role') ?? alphaEach(plain, variablesOf(constants, server))
+    // Spreading `ofRole` instead would take longer than all the conversions.
+    const values = serverValues((value) => value, ofRole as ServerValues)
+    return Object.assign(values, {
+      currentTerm: plain.currentTerm.alpha(server.currentTerm),
+      votedFor: plain.votedFor.alpha(server.votedFor),
+      commitIndex: plain.commitIndex.alpha(server.commitIndex),
+      lastApplied: plain.lastApplied.alpha(server.lastApplied),
+      log: known('log')?.log ?? entries.alpha(toEntries(server.log)),
+      stored: known('stored')?.stored ?? storedLogs.alpha(server.stored.map(toEntries)),
+      snapshot: known('snapshot')?.snapshot ?? snapshot.alpha(server.snapshot),
+      machine: known('machine')?.machine ?? machine.alpha(server.machine),
+      incoming: known('incoming')?.incoming ?? incoming.alpha(server.incoming),
+    })
+  }
+}
+
+/** The variables that make up the core's Role. */
+const ROLE_VARIABLES = [
+  'role',
+  ...new Set(Object.values(roleVariables).flatMap((kinds) => Object.keys(kinds))),
+] as readonly ServerVariable[]
+
+const gammaServerOf = (
+  kinds: KindProjection,
+  storedLogs: Bijection<readonly (readonly Entry[])[]>,
+): ServerProjection['gammaServer'] => {
   const { entries, snapshot, machine, incoming } = kinds
   const plain = kinds.forEach(variables)
   const gammaRole = roleProjection(kinds)
-  const stored = sequenceOf(interner, entries)
-  return {
-    alphaServer: (server) =>
-      Object.assign(alphaEach(plain, variablesOf(constants, server)), {
-        log: entries.alpha(toEntries(server.log)),
-        stored: stored.alpha(server.stored.map(toEntries)),
-        snapshot: snapshot.alpha(server.snapshot),
-        machine: machine.alpha(server.machine),
-        incoming: incoming.alpha(server.incoming),
-      }),
-    gammaServer: (id, values) => {
-      const covered = snapshot.gamma(values.snapshot)
-      const start = startAfter(covered.lastIncludedIndex, covered.lastIncludedTerm)
-      return {
-        id,
-        currentTerm: plain.currentTerm.gamma(values.currentTerm),
-        votedFor: plain.votedFor.gamma(values.votedFor),
-        log: appendAll(start, entries.gamma(values.log)),
-        stored: stored.gamma(values.stored).map((log) => appendAll(start, log)),
-        snapshot: covered,
-        role: gammaRole(plain.role.gamma(values.role), (name) => values[name]),
-        commitIndex: plain.commitIndex.gamma(values.commitIndex),
-        lastApplied: plain.lastApplied.gamma(values.lastApplied),
-        machine: machine.gamma(values.machine),
-        incoming: incoming.gamma(values.incoming),
-      }
-    },
+  const gammaLogs = (covered: Snapshot, values: ServerValues): Pick<Server, 'log' | 'stored'> => {
+    const start = startAfter(covered.lastIncludedIndex, covered.lastIncludedTerm)
+    return {
+      log: appendAll(start, entries.gamma(values.log)),
+      stored: storedLogs.gamma(values.stored).map((log) => appendAll(start, log)),
+    }
+  }
+  return (id, values, similar) => {
+    const known = (...names: readonly ServerVariable[]): Server | undefined =>
+      names.every((name) => similar?.values[name] === values[name]) ? similar?.server : undefined
+    const covered = known('snapshot')?.snapshot ?? snapshot.gamma(values.snapshot)
+    const { log, stored } = known('snapshot', 'log', 'stored') ?? gammaLogs(covered, values)
+    return {
+      id,
+      currentTerm: plain.currentTerm.gamma(values.currentTerm),
+      votedFor: plain.votedFor.gamma(values.votedFor),
+      log,
+      stored,
+      snapshot: covered,
+      role:
+        known(...ROLE_VARIABLES)?.role ??
+        gammaRole(plain.role.gamma(values.role), (name) => values[name]),
+      commitIndex: plain.commitIndex.gamma(values.commitIndex),
+      lastApplied: plain.lastApplied.gamma(values.lastApplied),
+      machine: known('machine')?.machine ?? machine.gamma(values.machine),
+      incoming: known('incoming')?.incoming ?? incoming.gamma(values.incoming),
+    }
   }
 }
 
@@ -218,7 +260,11 @@ const clusterProjection = (
 export const projectionOf = (atoms: Atoms, interner: Interner): SpecProjection => {
   const kinds = kindProjection(atoms, interner)
   const messages = messageProjection(atoms, kinds, interner)
-  const servers = serverProjection(atoms.constants, kinds, interner)
+  const storedLogs = sequenceOf(interner, kinds.entries)
+  const servers = {
+    alphaServer: alphaServerOf(atoms.constants, kinds, storedLogs),
+    gammaServer: gammaServerOf(kinds, storedLogs),
+  }
   const network = networkProjection(interner, messages)
   return {
     alphaMessage: messages.alpha,

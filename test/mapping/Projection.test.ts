@@ -4,7 +4,7 @@ import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { serverVariables } from '../../src/mapping/Projection.ts'
 import { mappingOf } from '../../src/mapping/ReadValue.ts'
 import { initialServer } from '../../src/raft/Disk.ts'
-import { constantsOf } from '../../src/raft/Server.ts'
+import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import { show } from '../../src/tla/Embedding.ts'
 import { projected } from './SmallModel.ts'
@@ -49,6 +49,31 @@ test('the TLA+ state of a cluster survives a round trip through the core represe
     }),
   )
   t.pass()
+})
+
+test('a similar state of the server changes the result of neither direction', (t) => {
+  const { projection } = projected()
+  const fields = Object.keys(initialServer(constantsOf(['s1']), 's1'))
+  fc.assert(
+    fc.property(cluster, cluster, fc.subarray(fields), (one, other, changed) => {
+      const values = projection.alphaServer(one.servers['s1'] as Server)
+      const similar = { values, server: projection.gammaServer('s1', values) }
+      const changes = Object.entries(other.servers['s1'] as Server).filter(([name]) =>
+        changed.includes(name),
+      )
+      const server = { ...similar.server, ...Object.fromEntries(changes) }
+      const expected = projection.alphaServer(server)
+      const actual = projection.alphaServer(server, similar)
+      t.deepEqual(
+        serverVariables.filter((name) => actual[name] !== expected[name]),
+        [],
+      )
+      t.deepEqual(
+        projection.gammaServer('s1', expected, similar),
+        projection.gammaServer('s1', expected),
+      )
+    }),
+  )
 })
 
 test('a message survives a round trip through its TLA+ value', (t) => {
