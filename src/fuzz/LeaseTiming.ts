@@ -80,7 +80,8 @@ export const createLeaseTiming = (view: ScheduleView): (<A>(inputs: Inputs<A>) =
     return isTaken
   }
   function* endLease(server: ServerId): Inputs {
-    if (!view.isEnabled({ server, action: 'LeaseLapsed' })) return
+    // The round for an early read can grant a lease that the specification knows nothing about.
+    if (!view.isEnabled({ server, action: 'LeaseLapsed' }) && !view.hidesRounds?.(server)) return
     for (const input of ENDS_LEASE.map((action) => ({ server, action })))
       if (mayRequest(view, input) && (yield* give(input))) return
   }

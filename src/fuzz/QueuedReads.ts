@@ -2,9 +2,14 @@
  * Follows the reads that a new leader queues until it has committed an entry from its term (dissertation
  * §6.4). The specification has no such queue, so the trace lists a queued read as begun on a line without
  * an action, and its round begins only when the leader's state or messages show one.
+ *
+ * A leader may also begin a round at once, and wait for the commit afterward. Its rounds then differ from
+ * those of the specification, so the trace omits them for the rest of that term. Each read is still checked
+ * when it is served.
  */
-import type { ServerId } from '../raft/Scalars.ts'
+import type { ServerId, Term } from '../raft/Scalars.ts'
 import type { AdapterInput, StepResponse } from '../trace/Adapter.ts'
+import { isObject } from '../trace/Codec.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import { isLeader, type ScheduleView } from './Schedule.ts'
@@ -37,7 +42,7 @@ const roundsShownBy = ({ state: { readRound = 0, readIndex = 0 } = {}, sent = []
 
 /** Returns a line for a step's own input, and one for each read round that the step began. */
 const splitRounds = (line: TraceLine, rounds: number): readonly TraceLine[] => {
-  const { state, digest, reads, sent = [], ...input } = line
+  const { state, digest, reads, results, sent = [], ...input } = line
   // AppendEntries must keep its own requests, so their rounds go on the lines before it.
   if (line.action === 'AppendEntries')
     return [...Array.from({ length: rounds }, () => queuedRoundLine(line.server)), line]
@@ -48,6 +53,7 @@ const splitRounds = (line: TraceLine, rounds: number): readonly TraceLine[] => {
     ...(state && { state }),
     ...(digest !== undefined && { digest }),
     ...(reads && { reads }),
+    ...(results && { results }),
   }
   return Array.from({ length: rounds + 1 }, (_, round) => ({
     ...(round === 0 ? input : queuedRoundLine(line.server)),
@@ -56,22 +62,58 @@ const splitRounds = (line: TraceLine, rounds: number): readonly TraceLine[] => {
   }))
 }
 
+const withoutRounds = (state: ObservedState): ObservedState => {
+  const { readRound: _round, readIndex: _index, readAcks: _acks, leaseWindow: _, ...rest } = state
+  return rest
+}
+
+/** Returns a line without the rounds in the messages of some terms. A replay finds the received one in the note. */
+const hideRounds = (line: TraceLine, terms: ReadonlyMap<Term, ServerId>): TraceLine => {
+  const hide = (message: ObservedMessage): ObservedMessage => {
+    const { readRound, ...rest } = message
+    return readRound !== undefined && terms.has(message.term ?? -1) ? rest : message
+  }
+  const { message, sent } = line
+  const hidden = { ...line, ...(sent && { sent: sent.map(hide) }) }
+  return message === undefined || hide(message) === message
+    ? hidden
+    : {
+        ...hidden,
+        message: hide(message),
+        note: { ...(isObject(line.note) && line.note), readRound: message.readRound },
+      }
+}
+
+/** Returns a line with the round of its received message, if the trace omits that round. */
+export const withHiddenRound = (line: TraceLine): TraceLine => {
+  const readRound = isObject(line.note) && line.note['readRound']
+  return line.message && typeof readRound === 'number'
+    ? { ...line, message: { ...line.message, readRound } }
+    : line
+}
+
 export const createQueuedReads = (view: ScheduleView) => {
   const queueLengths = new Map<ServerId, number>()
+  /** The terms whose rounds the trace omits, with their leaders. */
+  const hiddenTerms = new Map<Term, ServerId>()
+  const hidesRounds = (server: ServerId): boolean =>
+    hiddenTerms.size > 0 &&
+    isLeader(view, server) &&
+    hiddenTerms.get(view.statusOf(server).currentTerm) === server
   return {
-    /** Returns the line for a forbidden request whose only effect was to queue a read, and otherwise undefined. */
-    add: ({ server, action }: AdapterInput, response: StepResponse): TraceLine | undefined => {
-      const { state, reads = {} } = response
+    hidesRounds,
+    /** Follows a read that the specification does not enable. Call it before the view changes. */
+    add: (server: ServerId, response: StepResponse): void => {
       const isQueued =
-        action === 'BeginReadRound' &&
-        view.does.has('ServeRead') &&
-        (reads.begun ?? []).length > 0 &&
+        (response.reads?.begun ?? []).length > 0 &&
         hasNoEffect(view.latest(server), response) &&
-        showsRoundsConsistently(view, state)
-      if (!isQueued) return undefined
-      queueLengths.set(server, (queueLengths.get(server) ?? 0) + 1)
-      return { server, state, sent: [], reads }
+        showsRoundsConsistently(view, response.state)
+      if (isQueued) queueLengths.set(server, (queueLengths.get(server) ?? 0) + 1)
+      else hiddenTerms.set(view.statusOf(server).currentTerm, server)
     },
+    /** Returns a response without the variables that the trace omits. Call it before the view changes. */
+    withoutHiddenRounds: (server: ServerId, response: StepResponse): StepResponse =>
+      hidesRounds(server) ? { ...response, state: withoutRounds(response.state) } : response,
     /** Drops a new round's requests if the leader crashes in that step, because an interrupted line cannot be split. */
     withoutCrashedRounds: (
       { server, crash }: AdapterInput,
@@ -84,7 +126,8 @@ export const createQueuedReads = (view: ScheduleView) => {
       return { ...response, sent }
     },
     /** Splits the line on which a leader begins the rounds for its queued reads, because a line has only one input. */
-    split: (line: TraceLine): readonly TraceLine[] => {
+    split: (step: TraceLine): readonly TraceLine[] => {
+      const line = hiddenTerms.size > 0 ? hideRounds(step, hiddenTerms) : step
       const { server, action } = line
       if (!isLeader(view, server)) queueLengths.delete(server)
       const rounds = Math.min(roundsShownBy(line), queueLengths.get(server) ?? 0)

@@ -1,6 +1,9 @@
 /** Replays saved runs and generated traces on an implementation (docs/reference/adapter-protocol.md#replays). */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import { createTolerantMonitor } from '../check/runs/TolerantMonitor.ts'
+import { type CheckPolicy, isWaived } from '../check/Verdict.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
 import { isGenerated, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import type { Harness, RunResult } from './AdapterRun.ts'
 import {
@@ -17,7 +20,8 @@ import { expectServices } from './Evidence.ts'
 import { testGallery } from './Fuzz.ts'
 import { TOO_LITTLE, UNSEEN_RECOVERY } from './FuzzVerdict.ts'
 import { gallery } from './gallery/Gallery.ts'
-import { replayPlan } from './RecordedSchedule.ts'
+import { originOf, withOrigin } from './Origin.ts'
+import { createReplayLog, nameInput, type ReplayLog, replayPlan } from './RecordedSchedule.ts'
 import { addRun, addWithheldChanges, showsState } from './RunTotals.ts'
 import { replayNoteOf, stageOf, withStage } from './Transcript.ts'
 
@@ -58,86 +62,163 @@ const findUnseenRecovery = (saved: TraceHeader, { failure, hasRecovered }: RunRe
   return wasStuck && failure === undefined && !hasRecovered ? { why: UNSEEN_RECOVERY } : undefined
 }
 
-/**
- * Returns the reason that a run did not follow and check its trace to the end, if there is one.
- *
- * @param reached the first line whose input was skipped or altered, or else the last line that was tried
- */
-const findShortfall = (
-  { header: saved, lines }: Pick<SavedRun, 'header' | 'lines'>,
-  run: RunResult,
-  reached: number | undefined,
-): Shortfall | undefined => {
-  const { skipped, scheduled, failure, results } = run
-  const line = skipped === 0 ? undefined : reached
-  if (skipped === undefined && failure !== undefined)
-    return { line, why: 'the replay left the trace, and a finding ended the run' }
-  const unchecked = showsState(run) ? results?.conformance?.stop?.reason : TOO_LITTLE
-  if (unchecked !== undefined) return { line, why: unchecked }
-  const mismatch = isGenerated(saved) ? findOptionMismatch(saved, run.header) : undefined
-  if (skipped !== 0 && mismatch !== undefined) return { line, cause: 'options', why: mismatch }
-  const cause = 'choices'
-  const absent = skipped === 0 ? undefined : findAbsentSender(lines)
+/** Returns the shortfall of a run that skipped or altered inputs, with the reason for the first of them. */
+const describeSkips = (saved: SavedRun, { skips }: ReplayLog): Shortfall | undefined => {
+  const { header, lines, lineNumbers } = saved
+  const [first, ...later] = skips.map(({ position, why }) => ({ line: lineNumbers[position], why }))
+  if (first === undefined) return undefined
+  const [line, cause] = [first.line, 'choices'] as const
+  const absent = findAbsentSender(lines)
   if (absent !== undefined)
     return {
       line,
       cause,
-      why: `the file has messages from ${absent}, but none of its steps; a replay needs the steps of all servers in one file`,
+      why: `${first.why}; the file has messages from ${absent}, but none of its steps, and a replay needs the steps of all servers in one file`,
     }
-  // A cluster can be stuck from the start, and its saved run is then only a recovery.
-  if (scheduled === 0 && replayNoteOf(saved).scheduled !== 0)
-    return { line, cause, why: 'none of its inputs is enabled' }
-  if (skipped === 0) return findUnseenRecovery(saved, run)
-  const advice = isGenerated(saved)
-    ? ''
-    : ', so it may have missed the bug; run fuzz without a trace to search again'
+  if (isGenerated(header)) return { ...first, cause }
+  // A scenario that a user wrote has no states.
+  const advice = lines.some(({ state }) => state)
+    ? '; the replay may have missed the bug, so run fuzz without a trace to search again'
+    : ''
+  return { line, cause, why: first.why + advice, ...(later.length > 0 && { later }) }
+}
+
+/** Returns the shortfall of a run that ended without a failure or a limit, which only one kind of step causes. */
+const describeUnjudged = ({ lines, lineNumbers }: SavedRun, { position }: ReplayLog): Shortfall => {
+  const line = lines[position] ?? invariantViolated('a replay ended before its first line')
   return {
-    line,
-    cause,
-    why: `the replay left the trace here, and skipped or altered ${skipped ?? 'some'} of its inputs${advice}`,
+    line: lineNumbers[position],
+    why: `could not check ${nameInput(line)}, because the leader carried it out, and the specification neither enables nor forbids that; move the request to a later line`,
   }
 }
 
-/** Replays one trace. Returns the reason that it was not followed and checked to the end, if there is one. */
-const replayRun = async (
+/** Returns the reason that a run did not follow and check its trace to the end, if there is one. */
+const findShortfall = (saved: SavedRun, run: RunResult, log: ReplayLog): Shortfall | undefined => {
+  const { header, lineNumbers } = saved
+  const { skipped, scheduled, failure, results } = run
+  const line = skipped === 0 ? undefined : lineNumbers[log.skips[0]?.position ?? log.position]
+  if (skipped === undefined && failure !== undefined)
+    return { line, why: 'the replay left the trace, and a finding ended the run' }
+  const unchecked =
+    showsState(run) || scheduled === 0 ? results?.conformance?.stop?.reason : TOO_LITTLE
+  if (unchecked !== undefined) return { line, why: unchecked }
+  if (skipped === undefined) return describeUnjudged(saved, log)
+  const mismatch = isGenerated(header) ? findOptionMismatch(header, run.header) : undefined
+  if (skipped !== 0 && mismatch !== undefined) return { line, cause: 'options', why: mismatch }
+  if (skipped !== 0) return describeSkips(saved, log)
+  // A cluster can be stuck from the start, and its saved run is then only a recovery.
+  if (scheduled === 0 && replayNoteOf(header).scheduled !== 0)
+    return { cause: 'choices', why: 'none of its lines has an input that a server took' }
+  return showsState(run) ? findUnseenRecovery(header, run) : { why: TOO_LITTLE }
+}
+
+/** Gives the inputs of a trace. Returns the reason that it was not followed and checked to the end, if there is one. */
+const replayInputs = async (
   campaign: Campaign,
   tally: ReplayTally,
-  { file, header, lines, lineNumbers }: SavedRun,
+  saved: SavedRun,
 ): AdapterResult<Shortfall | undefined> => {
-  const { results } = campaign
-  const test = replayNoteOf(header).gallery
-  if (test !== undefined) {
-    const tested = await testGallery(
-      campaign,
-      gallery.filter(({ name }) => name === test),
-      stageOf(header),
-    )
-    const [bug] = results.gallery ?? []
-    if (bug === undefined) return E.as(tested, { why: `the gallery has no test named ${test}` })
-    if (bug.verdict === 'not tested') return E.as(tested, { why: bug.why })
-    tally.traces++
-    return E.as(tested, undefined)
-  }
-  let reached: number | undefined
-  const plan = replayPlan(header, lines, (position) => {
-    reached = lineNumbers[position]
+  const { file, header, lines } = saved
+  const { totals } = campaign.results
+  const log = createReplayLog()
+  const origin = originOf(header)
+  const outcome = await exhaustPlan(campaign, replayPlan(header, lines, log, true), (failed) => {
+    const run = { ...failed, header: withOrigin(failed.header, origin) }
+    return campaign.report({ ...campaign.note(file, run), seed: origin.seed })
   })
-  const outcome = await exhaustPlan(campaign, plan, (failed) =>
-    campaign.report(campaign.note(file, failed)),
-  )
   return pipe(
     outcome,
     E.map((run): Shortfall | undefined => {
       if ('refused' in run)
         return { cause: 'refused', why: `the adapter refused the cluster: ${run.refused}` }
-      tally.traces++
       tally.inputs += run.scheduled
       tally.skippedInputs += run.skipped ?? 0
-      addRun(results.totals, run)
-      addWithheldChanges(results.totals, run)
-      return findShortfall({ header, lines }, run, reached)
+      addRun(totals, run)
+      addWithheldChanges(totals, run)
+      return findShortfall(saved, run, log)
     }),
   )
+}
+
+/** Returns true if the lines of a saved run violate a safety rule that a replay would report. */
+const violatesRule = ({ file, header, lines }: SavedRun, { waive = [] }: CheckPolicy): boolean => {
+  const monitor = createTolerantMonitor(header, 'real-time', () => ({ file, line: 1 }))
+  lines.forEach((line, k) => monitor.add(line, { file, line: k + 2 }))
+  return monitor.finish().violations.some((each) => !isWaived(each, { ...header, waive }))
+}
+
+/** Runs a gallery test. Returns the reason that it has no verdict, if there is one. */
+const repeatTest = async (
+  campaign: Campaign,
+  { header }: SavedRun,
+  test: string,
+): AdapterResult<Shortfall | undefined> => {
+  const tests = gallery.filter(({ name }) => name === test)
+  const tested = await testGallery(campaign, tests, stageOf(header))
+  const [bug] = campaign.results.gallery ?? []
+  if (bug === undefined) return E.as(tested, { why: `the gallery has no test named ${test}` })
+  return E.as(tested, bug.verdict === 'not tested' ? { why: bug.why } : undefined)
+}
+
+/**
+ * Replays one trace. Returns the reason that it was not followed and checked to the end, if there is one.
+ *
+ * A run from the gallery can be repeated by its inputs or by its test, and a fix can make either impossible.
+ * For example, a vote that is now denied cannot be delivered, and a test that no longer ends with its symptom
+ * may go on to need a capability. The other way then decides, if it would have shown the bug.
+ */
+const replayRun = async (
+  campaign: Campaign,
+  tally: ReplayTally,
+  saved: SavedRun,
+): AdapterResult<Shortfall | undefined> => {
+  const { findings } = campaign.results
+  const { header } = saved
+  const [{ gallery: test }, { foundIn }] = [replayNoteOf(header), originOf(header)]
+  const known = findings.length
+  const first = await (test === undefined
+    ? replayInputs(campaign, tally, saved)
+    : repeatTest(campaign, saved, test))
+  if (E.isLeft(first) || first.right === undefined || findings.length > known) return first
+  const orFirst = E.map((second: Shortfall | undefined) => second && first.right)
+  if (test === undefined)
+    return foundIn !== undefined && first.right.cause === 'choices'
+      ? orFirst(await repeatTest(campaign, saved, foundIn))
+      : first
+  return violatesRule(saved, campaign.harness.policy)
+    ? orFirst(await replayInputs(campaign, tally, saved))
+    : first
+}
+
+const emptyTally = (): ReplayTally => ({
+  traces: 0,
+  followed: 0,
+  inputs: 0,
+  skippedInputs: 0,
+  gaps: [],
+})
+
+/** Replays one trace, and adds the outcome to the campaign's results. */
+const replayTrace = async (campaign: Campaign, trace: SavedRun): AdapterResult<void> => {
+  const { results, settings } = campaign
+  const tally = (results.replay ??= emptyTally())
+  settings.onProgress(`replaying ${trace.file}`)
+  const header = withStage(trace.header, settings.stage)
+  const outcome = await replayRun(campaign, tally, { ...trace, header })
+  if (E.isLeft(outcome)) return outcome
+  const shortfall = outcome.right
+  if (isGenerated(header)) {
+    expectServices(results.evidence, trace.lines)
+    results.hasFollowedGenerated ||= shortfall === undefined
+  }
+  const hasRun = replayNoteOf(header).gallery === undefined && shortfall?.cause !== 'refused'
+  if (hasRun || shortfall === undefined) tally.traces++
+  if (shortfall === undefined) tally.followed++
+  else {
+    const { cause, ...gap } = shortfall
+    tally.gaps.push({ file: trace.file, ...gap, ...(isGenerated(header) && cause && { cause }) })
+  }
+  return E.right(undefined)
 }
 
 /**
@@ -153,30 +234,12 @@ export const replayRuns = async (
 ): AdapterResult<FuzzResults> => {
   const campaign = startCampaign(harness, settings)
   const { results } = campaign
-  const tally: ReplayTally = { traces: 0, followed: 0, inputs: 0, skippedInputs: 0, gaps: [] }
-  results.replay = tally
+  results.replay = emptyTally()
   results.replayStage = settings.stage
   for (const trace of traces) {
     if (campaign.isOver()) break
-    settings.onProgress(`replaying ${trace.file}`)
-    const header = withStage(trace.header, settings.stage)
-    const outcome = await replayRun(campaign, tally, { ...trace, header })
+    const outcome = await replayTrace(campaign, trace)
     if (E.isLeft(outcome)) return outcome
-    const shortfall = outcome.right
-    if (isGenerated(header)) {
-      expectServices(results.evidence, trace.lines)
-      results.hasFollowedGenerated ||= shortfall === undefined
-    }
-    if (shortfall === undefined) tally.followed++
-    else {
-      const { line, why, cause } = shortfall
-      tally.gaps.push({
-        file: trace.file,
-        line,
-        why,
-        ...(isGenerated(header) && cause && { cause }),
-      })
-    }
   }
   return E.right(results)
 }

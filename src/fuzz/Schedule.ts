@@ -111,6 +111,12 @@ export interface ScheduleView {
   readonly isEnabled: (input: AdapterInput) => boolean
   /** Returns true if the last input was forbidden, and its server may carry it out in a step that the trace cannot explain. */
   readonly hasPostponed: () => boolean
+  /** Returns true if a leader may have begun a read round that the trace does not show. */
+  readonly hidesRounds?: (server: ServerId) => boolean
+  /** Returns true if a leader has postponed a command or a membership change, and has yet to append it. */
+  readonly hasQueuedWrite?: (server: ServerId) => boolean
+  /** Returns the adapter's reason if it refused or lost the last input. */
+  readonly lastRejection?: () => string | undefined
 }
 
 /** A sequence of inputs that ends with a value. The view reflects each response before the next input. */

@@ -3,7 +3,7 @@ import test from 'ava'
 import { elect, replicateUntil } from '../../src/fuzz/crashes/Steering.ts'
 import { failureName } from '../../src/fuzz/Failure.ts'
 import { give } from '../../src/fuzz/ForbiddenRequests.ts'
-import { hasNoInput, withheldBefore } from '../../src/fuzz/Transcript.ts'
+import { hasNoInput } from '../../src/fuzz/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { without } from '../check/runs/Removals.ts'
 import { coreAdapter } from './coreAdapter.ts'
@@ -67,11 +67,11 @@ test('a queued read must not be served on an acknowledgment from before it began
   t.is(failure && failureName(failure), 'ServeRead.unconfirmed')
 })
 
-test('a leader that numbers its rounds only in messages is restarted after it queues a read', async (t) => {
+test('a queued read is followed if its leader numbers its rounds only in messages', async (t) => {
   const respond = queuing('begins a round', (state) => without(state, 'readRound'))
   const { failure, lines } = await runOn(respond, earlyRead)
   t.is(failure, undefined)
-  t.is(lines.find((line) => withheldBefore(line).length > 0)?.action, 'Restart')
+  t.deepEqual(lines.at(-1)?.reads?.served, [READ])
 })
 
 test('a leader may crash just after it has begun the round for a queued read', async (t) => {

@@ -85,7 +85,7 @@ test('an entry that a leader appends when it postpones a read is in the trace, a
   const lines = [...election, { server: 's1', ...command }, restart, ...reelection, read]
   const run = await runOn(appends, replayOf(['ReadIndex'], lines))
   t.is(run.failure, undefined)
-  t.like(run.lines.at(-1), { action: 'Restart', state: { log: [{ term: 1 }, { term: 2 }] } })
+  t.like(run.lines.at(-1), { action: undefined, state: { log: [{ term: 1 }, { term: 2 }] } })
   const replay = await runOn(appends, replayOf(['ReadIndex'], run.lines))
   t.is(replay.skipped, 0)
   t.deepEqual(replay.lines, run.lines)

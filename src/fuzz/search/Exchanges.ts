@@ -82,12 +82,15 @@ export function* receive(run: Chooser, envelope: AdapterEnvelope): Inputs {
 /**
  * Delivers the messages between `server` and `peers`, starting at position `since` of the network's
  * history, until the server's leadership begins or ends. All other messages are held back.
+ *
+ * @param alter returns the form in which a message arrives, or undefined to hold it back
  */
 export function* exchange(
   run: Chooser,
   server: ServerId,
   peers: readonly ServerId[],
   since: number,
+  alter = (sent: AdapterEnvelope): AdapterEnvelope | undefined => maybeShorten(run, sent),
 ): Inputs {
   const { view, rng, mix } = run
   const wasLeader = isLeader(view, server)
@@ -99,8 +102,10 @@ export function* exchange(
     const isHeard =
       source === server ? peers.includes(dest) : dest === server && peers.includes(source)
     if (!isHeard || !view.network.inFlight().includes(envelope)) continue
+    const arriving = alter(envelope)
+    if (arriving === undefined) continue
     left--
-    yield* receive(run, maybeShorten(run, envelope))
+    yield* receive(run, arriving)
   }
 }
 

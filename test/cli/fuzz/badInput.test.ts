@@ -161,7 +161,7 @@ test('a replay supplies a missing command, and skips an incomplete input', async
   t.is(code, 3)
   t.regex(
     stdout,
-    /inconclusive: run\.ndjson:4: .* skipped or altered 1 of its inputs, so it may have missed/,
+    /inconclusive: run\.ndjson:4: skipped TransferLeadership on s1, because the line needs "j" in "args"\n/,
   )
   t.regex(stdout, /replayed +1 trace, 2 events, 1 input skipped/)
 })

@@ -41,7 +41,8 @@ for (const [files, code] of [
 
 test('the report counts the followed traces, and gives the line at which each other one was left', async (t) => {
   const files = ['followed', 'left', 'refused']
-  const why = 'the replay left the trace here, and skipped or altered 2 of its inputs'
+  const why =
+    'skipped ClientRequest on s1, because s1 is a follower in term 1, and the specification does not enable the action in its state'
   const { stdout } = await replay(files)
   t.regex(stdout, /replayed +2 traces, .*\n {2}followed +1 of 3 traces to the end\n/)
   t.true(stdout.includes(` left:5: ${why}\n`), stdout)
@@ -63,7 +64,7 @@ test('the report counts many generated traces by their reason, but still lists a
   const { stdout } = await replay(files)
   t.regex(
     stdout,
-    /runs +savedAndLeft:4: .*\n +1 trace: the adapter refused the cluster: no\n +1 trace: generated with Compaction, .*\n +2 traces: the replay skipped .*\n +--verbose /,
+    /runs +savedAndLeft:4: .*\n +savedAndLeft:5: .*\n +1 trace: the adapter refused the cluster: no\n +1 trace: generated with Compaction, .*\n +2 traces: the replay skipped .*\n +--verbose /,
   )
   t.regex((await replay([...files, '--verbose'])).stdout, / left:5: [^]* compacted:3: /)
 })
