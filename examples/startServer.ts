@@ -2,8 +2,10 @@
 import * as t from 'io-ts'
 import { applyChange, checkpointOf, emptyDisk } from 'raft-conformance'
 import type { DiskChange, Message } from 'raft-conformance'
-import { advance, nextTickMs, noTracedReads, startHost, traceReads } from 'raft-conformance/host'
-import type { HostInput, HostReply, HostSettings, Moment, TracedReads } from 'raft-conformance/host'
+import { advance, nextTickMs, startHost } from 'raft-conformance/host'
+import { noTracedReads, noTracedResults, traceReads, traceResults } from 'raft-conformance/host'
+import type { HostInput, HostReply, HostSettings, Moment } from 'raft-conformance/host'
+import type { TracedReads, TracedResults } from 'raft-conformance/host'
 import { restartLine, stepLines } from 'raft-conformance/record'
 
 /**
@@ -49,6 +51,7 @@ export const startServer = (
   const disk = readJournal(io, codec).reduce(applyChange, emptyDisk(constants))
   let host = startHost<string>(settings, id, disk, io.now())
   let reads: TracedReads<string> = noTracedReads
+  let results: TracedResults<string> = noTracedResults
   const queuedWrites: DiskChange[] = []
   let unreportedWrites = 0
 
@@ -68,13 +71,15 @@ export const startServer = (
     const outcome = advance(settings, host, input, io.now())
     host = outcome.host
     reads = traceReads(reads, input, outcome.effects)
+    results = traceResults(results, input, outcome.effects)
     for (const effect of outcome.effects)
       switch (effect._tag) {
         case 'Persist':
           persist(effect.changes)
           break
         case 'Record':
-          for (const line of stepLines(constants, effect.step, reads.marks)) io.record(line)
+          for (const line of stepLines(constants, effect.step, reads.marks, results.marks))
+            io.record(line)
           break
         case 'Write':
           queuedWrites.push({ log: effect.change })

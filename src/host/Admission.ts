@@ -16,8 +16,8 @@ import type { Completion, Pending } from './Pending.ts'
 import {
   commandBytes,
   done,
-  hasCommand,
   type HostResult,
+  isProposal,
   type Membership,
   type Proposal,
   rejected,
@@ -168,9 +168,6 @@ const decide =
         return decideTransfer(context, last, id, request.to)
     }
   }
-
-const isProposal = <Id>(each: Submission<Id>): each is Submission<Id, Proposal> =>
-  hasCommand(each.request) || each.request._tag === 'RegisterClient'
 
 /** Queues each new request, or replies to it at once. */
 export const admit = <Id>(

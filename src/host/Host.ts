@@ -18,6 +18,8 @@ export type { HostStep } from './HostStep.ts'
 export type { IoEffect } from './Outbox.ts'
 export { noTracedReads, traceReads } from './TracedReads.ts'
 export type { TracedReads } from './TracedReads.ts'
+export { noTracedResults, traceResults } from './TracedResults.ts'
+export type { TracedResults } from './TracedResults.ts'
 export { findImplausibility, findLostEntries } from './Plausibility.ts'
 export type {
   HostReply,

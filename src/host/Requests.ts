@@ -141,6 +141,9 @@ export interface HostReply<Id> {
 export const hasCommand = (request: HostRequest) =>
   request._tag === 'ClientRequest' || request._tag === 'SessionRequest'
 
+export const isProposal = <Id>(each: Submission<Id>): each is Submission<Id, Proposal> =>
+  hasCommand(each.request) || each.request._tag === 'RegisterClient'
+
 /** Returns the size of a request's command, counting one byte per UTF-16 code unit. */
 export const commandBytes = (request: HostRequest): number =>
   hasCommand(request) ? request.value.length : 0

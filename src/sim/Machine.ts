@@ -14,6 +14,7 @@ import {
 } from '../host/HostState.ts'
 import { rulesOf } from '../host/ReplacedRules.ts'
 import { noTracedReads, traceReads } from '../host/TracedReads.ts'
+import { noTracedResults, traceResults } from '../host/TracedResults.ts'
 import { runRule } from '../raft/Actions.ts'
 import { afterCrash, afterWrite, applyChange, diskAfter } from '../raft/Disk.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
@@ -98,7 +99,12 @@ const perform = (
       case 'Record':
         countStep(world.stats, effect.step)
         if (!world.isTraced) break
-        taken = completeStepLines(world.constants, effect.step, node.reads.marks).map((line) => ({
+        taken = completeStepLines(
+          world.constants,
+          effect.step,
+          node.reads.marks,
+          node.results.marks,
+        ).map((line) => ({
           line,
           server: effect.step.after,
         }))
@@ -147,7 +153,10 @@ const finish = (
 ): readonly SimulatedStep[] => {
   const { config, rng } = world
   const { server } = node.host
-  if (world.isTraced) node.reads = traceReads(node.reads, input, outcome.effects)
+  if (world.isTraced) {
+    node.reads = traceReads(node.reads, input, outcome.effects)
+    node.results = traceResults(node.results, input, outcome.effects)
+  }
   const isCrashing =
     outcome.effects.some(({ _tag }) => _tag === 'Record') && rng.happens(config.crash)
   const effects = isCrashing
@@ -223,6 +232,7 @@ export const unblock = (world: SimulatedWorld, node: SimulatedServer): void => {
 export const boot = (world: SimulatedWorld, node: SimulatedServer): void => {
   node.host = startHost(world.settings, node.id, node.disk, momentOf(world, node))
   node.reads = noTracedReads
+  node.results = noTracedResults
   node.applying = startApplying(world.settings)
   node.backgroundMs = 0
   node.up = true

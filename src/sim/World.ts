@@ -11,6 +11,7 @@ import {
 import { withRules } from '../host/ReplacedRules.ts'
 import type { HostRequest, HostResult } from '../host/Requests.ts'
 import { noTracedReads, type TracedReads } from '../host/TracedReads.ts'
+import { noTracedResults, type TracedResults } from '../host/TracedResults.ts'
 import type { Rules } from '../raft/Actions.ts'
 import { emptyDisk } from '../raft/Disk.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
@@ -66,6 +67,7 @@ export interface SimulatedServer {
   readonly id: ServerId
   host: Host<SimulatedRequest>
   reads: TracedReads<SimulatedRequest>
+  results: TracedResults<SimulatedRequest>
   disk: Disk
   applying: Applying
   /** The processor time that the server still needs to write its own snapshot. */
@@ -139,6 +141,7 @@ const newNode = (settings: HostSettings, id: ServerId): SimulatedServer => {
     id,
     host,
     reads: noTracedReads,
+    results: noTracedResults,
     disk,
     applying: startApplying(settings),
     backgroundMs: 0,

@@ -1,6 +1,6 @@
 /**
  * The traces of the simulator and Recording.ts. They add everything else that the safety monitor can
- * use to the lines of Observe.ts: digests, reads, configurations and recovered snapshots.
+ * use to the lines of Observe.ts: digests, reads, results, configurations and recovered snapshots.
  */
 import { sameConfiguration } from '../raft/Configuration.ts'
 import { slice, termAt } from '../raft/Log.ts'
@@ -11,7 +11,7 @@ import { applied } from '../raft/StateMachine.ts'
 import { digestOf } from './Digest.ts'
 import { type LoggedStep, restartLine, snapshotOf, stepLines } from './Observe.ts'
 import type { ObservedState } from './Observed.ts'
-import type { LineOrder, ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
+import type { CommandResults, LineOrder, ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
 
 const changesMembership = ({ options }: Constants): boolean =>
   options.JointConsensus || options.SingleServerChanges
@@ -59,7 +59,7 @@ const initialValues = (constants: Constants, server: Server): ObservedState => (
 })
 
 /**
- * Returns the lines for a step. The last one has the reads, and the configuration if it changed. If the
+ * Returns the lines for a step. The last one has the reads, the results, and the configuration if it changed. If the
  * step applied entries or served a read, that line also has lastApplied and digests. A step from term 0
  * logs its unchanged variables too, which tells the monitor that they are logged at all.
  */
@@ -67,6 +67,7 @@ export const completeStepLines = (
   constants: Constants,
   step: LoggedStep,
   reads: ReadMarks | undefined,
+  results?: CommandResults,
 ): readonly TraceLine[] => {
   const { before, after } = step
   const configuration = configurationOf(constants, after)
@@ -87,6 +88,7 @@ export const completeStepLines = (
     ...(showsMachine && digestsOf(constants, step)),
     ...(isFirst && constants.options.ReadIndex && reads && { reads: { served: [] } }),
     ...(reads && (reads.begun ?? reads.served) && { reads }),
+    ...(results && (results.succeeded ?? results.failed) && { results }),
   })
   const lines = stepLines(constants, step)
   return lines.map((line, k) => (k === lines.length - 1 ? completed(line) : line))

@@ -7,7 +7,7 @@ import type { Constants } from '../raft/Constants.ts'
 import type { Server } from '../raft/Server.ts'
 import { completeRestartLine, completeStepLines, declarationsOf } from './Complete.ts'
 import { type LoggedStep, headerWith as partialHeader } from './Observe.ts'
-import type { ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
+import type { CommandResults, ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
 import { inTwoChunks } from './SnapshotChunks.ts'
 
 export type { LoggedStep } from './Observe.ts'
@@ -45,10 +45,14 @@ export const restartLine = (
  *
  * @param reads the ids of the reads that begin and are served in this step, such as the `marks` that the
  *   host's `traceReads` returns. Without them, `check` reports that reads are not logged.
+ * @param results the commands that succeed or fail in this step, such as the `marks` of `traceResults`
  */
 export const stepLines = (
   constants: Constants,
   step: LoggedStep,
   reads?: ReadMarks,
+  results?: CommandResults,
 ): readonly TraceLine[] =>
-  step.labels.length === 0 ? [] : completeStepLines(constants, step, reads).map(inTwoChunks)
+  step.labels.length === 0
+    ? []
+    : completeStepLines(constants, step, reads, results).map(inTwoChunks)
