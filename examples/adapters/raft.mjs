@@ -29,7 +29,7 @@ const newServer = (name, names, noOp) => {
   const peers = names.filter((other) => other !== name)
   return follower({ name, peers, noOp, currentTerm: 0, votedFor: null, log: [], ...volatile })
 }
-const volatile = { commitIndex: 0, lastApplied: 0 }
+const volatile = { commitIndex: 0, lastApplied: 0, waiting: [] }
 const follower = (s) => ({
   ...s,
   role: 'Follower',
@@ -69,6 +69,25 @@ const leadIfElected = (s) => {
 
 const append = (s, values) =>
   commit({ ...s, log: [...s.log, ...values.map((value) => ({ term: s.currentTerm, value }))] })
+
+/** Appends a command, whose client then waits for its result. */
+const submit = (s, command) => {
+  const waiting = [...s.waiting, { command, index: s.log.length + 1, term: s.currentTerm }]
+  return append({ ...s, waiting }, [command])
+}
+
+/**
+ * Returns the server's new state, and the results for the clients whose index has been applied. A
+ * command has failed if another leader's entry took its place (§8).
+ */
+const completeCommands = (s) => {
+  const due = s.waiting.filter(({ index }) => index <= s.lastApplied)
+  if (due.length === 0) return [s]
+  const results = { succeeded: [], failed: [] }
+  for (const { command, index, term } of due)
+    results[termAt(s, index) === term ? 'succeeded' : 'failed'].push(command)
+  return [{ ...s, waiting: s.waiting.filter((each) => !due.includes(each)) }, results]
+}
 
 /** Commits the leader's last entry from its current term that is stored on a majority (§5.4.2). */
 const commit = (s) => {
@@ -169,7 +188,7 @@ const handleEvent = (s, { action, args, message: received }) => {
     case 'AppendEntries':
       return [s, appendEntries(s, args.j, args.n)]
     case 'ClientRequest':
-      return [append(s, [args.v])]
+      return [submit(s, args.v)]
     case 'Restart':
       return [restart(s)]
     default:
@@ -205,9 +224,10 @@ const respond = ({ init, event }) => {
   if (event === undefined) return initialize()
   const result = handleEvent({ ...cluster.get(event.server), electionTimerReset: false }, event)
   if (result === undefined) return { refused: `${event.action} is not implemented` }
-  const [after, ...sent] = result
+  const [handled, ...sent] = result
+  const [after, results] = completeCommands(handled)
   cluster.set(event.server, after)
-  return { state: stateOf(after), sent, electionTimerReset: after.electionTimerReset }
+  return { state: stateOf(after), sent, results, electionTimerReset: after.electionTimerReset }
 }
 
 for await (const line of createInterface({ input: process.stdin }))

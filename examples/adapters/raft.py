@@ -16,6 +16,7 @@ BUGS = {
     "VotesTwice": "a server votes for several candidates in one term",
     "CommitsOldTerm": "a leader commits entries from earlier terms by counting replicas (Figure 8)",
     "CutsLog": "a delayed AppendEntries request truncates later entries in a follower's log",
+    "FailsOnStepDown": "a deposed leader tells its clients that their commands have failed",
 }
 BUG = os.environ.get("RAFT_BUG", "")
 if BUG and BUG not in BUGS:
@@ -32,10 +33,12 @@ class Server:
         self.voted_for = None
         self.log = []
         self.restart()
+        self.results = {}
 
     def restart(self):
         self.commit_index = 0
         self.last_applied = 0
+        self.waiting = {}  # The commands whose clients wait for a result, by index and term.
         self.become_follower()
         self.reset_election_timer()
 
@@ -65,6 +68,7 @@ class Server:
 
     def client_request(self, command):
         self.log.append({"term": self.current_term, "value": command})
+        self.waiting[len(self.log), self.current_term] = command
         self.advance_commit_index()
         return self.heartbeat()
 
@@ -75,6 +79,9 @@ class Server:
         if m["term"] > self.current_term:
             if self.role == "Leader":
                 self.reset_election_timer()
+            if BUG == "FailsOnStepDown":
+                for position in list(self.waiting):
+                    self.respond(self.waiting.pop(position), "failed")
             self.current_term = m["term"]
             self.voted_for = None
             self.become_follower()
@@ -147,7 +154,7 @@ class Server:
                 if k == len(self.log) or self.log[k]["term"] != entry["term"]:
                     self.log = self.log[:k] + [entry]
             self.commit_index = max(self.commit_index, min(m["leaderCommit"], last_new))
-            self.last_applied = self.commit_index
+            self.apply()
         return [
             self.message(
                 "AppendEntriesResponse",
@@ -175,8 +182,21 @@ class Server:
             replicas = 1 + sum(match >= index for match in self.match_index.values())
             own_term = self.term_at(index) == self.current_term or BUG == "CommitsOldTerm"
             if replicas >= self.majority and own_term:
-                self.commit_index = self.last_applied = index
+                self.commit_index = index
+                self.apply()
                 return
+
+    # A command has failed only if another entry is committed at its index (§8).
+    def apply(self):
+        self.last_applied = self.commit_index
+        for index, term in list(self.waiting):
+            if index <= self.last_applied:
+                outcome = "succeeded" if self.term_at(index) == term else "failed"
+                self.respond(self.waiting.pop((index, term)), outcome)
+
+    def respond(self, command, outcome):
+        """Stands in for responding to a client. The adapter reports and clears the results."""
+        self.results.setdefault(outcome, []).append(command)
 
     def message(self, kind, dest, **fields):
         term = self.current_term
@@ -224,13 +244,15 @@ def main():
         request = json.loads(line)
         if "event" in request:
             server = cluster[request["event"]["server"]]
-            server.timer_was_reset = False
+            server.timer_was_reset, server.results = False, {}
             sent = handle_event(server, request["event"])
             response = {
                 "state": state_of(server),
                 "sent": sent,
                 "electionTimerReset": server.timer_was_reset,
             }
+            if server.results:
+                response["results"] = server.results
             if sent is None:
                 response = {"refused": f"{request['event']['action']} is not implemented"}
         else:

@@ -223,9 +223,10 @@ struct cluster {
 static struct cluster current;
 static rjson *sent; // The messages of the current step
 static rjson *unsent; // The messages after the crash point, which their sender still fills in
+static rjson *results; // The results of the current step, or NULL if it has none
 static long long effects_left = -1; // The number of writes and sends until a crash, if not negative
 static const char *last_effect;
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // Guards these four and the copies
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; // Guards these five and the copies
 static int responses = STDOUT_FILENO;
 
 int adapter_server_count(void) { return (int)rjson_count(current.init, "servers"); }
@@ -287,6 +288,19 @@ rjson *adapter_send(const char *type, long long source, long long dest, long lon
   rjson_add_string(message, "dest", adapter_name(dest));
   rjson_add_int(message, "term", term);
   return message;
+}
+
+void adapter_report_result(const char *command, bool succeeded) {
+  pthread_mutex_lock(&lock);
+  last_effect = "reported a result";
+  if (effects_left != 0 && results == NULL) {
+    results = rjson_new();
+    rjson_add_array(results, "succeeded");
+    rjson_add_array(results, "failed");
+  }
+  if (effects_left != 0)
+    rjson_add_string(succeeded ? results->first : results->last, NULL, command);
+  pthread_mutex_unlock(&lock);
 }
 
 // Adds a copy to the cluster, and sets `*index` to its position.
@@ -395,6 +409,10 @@ static bool serve(const rjson *request, adapter_handler *start, adapter_handler 
   pthread_mutex_lock(&lock);
   if (rjson_get(response, "state") != NULL)
     rjson_add_all(rjson_add_array(response, "sent"), sent);
+  if (rjson_get(response, "state") != NULL && results != NULL)
+    rjson_add_all(rjson_add_object(response, "results"), results);
+  rjson_free(results);
+  results = NULL;
   last_effect = NULL;
   rjson_free(sent);
   rjson_free(unsent);

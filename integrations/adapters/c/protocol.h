@@ -53,6 +53,15 @@ const void *adapter_attached(const rjson *message, size_t *size);
 // Returns a copy that lasts as long as the cluster, for example of the entries in a message.
 void *adapter_copy(const void *data, size_t size);
 
+// Results
+//
+// Any thread may call this function during a step.
+
+// Reports that a client is told that its command is committed, or that the entry which this server
+// appended for it never will be. Do not call it if the outcome is unknown, or if the server rejects
+// the request without appending it.
+void adapter_report_result(const char *command, bool succeeded);
+
 // Crashes
 //
 // Any thread may call these functions during a step.
@@ -63,7 +72,7 @@ void *adapter_copy(const void *data, size_t size);
 bool adapter_may_write(void);
 // Discards all writes and sends after the next `count`. A negative count removes the limit.
 void adapter_crash_after(long long count);
-// Returns the last write or send for the current request, in words, or NULL if there was none.
+// Returns the last write, send or result for the current request, in words, or NULL if there was none.
 const char *adapter_last_effect(void);
 
 // The main loop
@@ -73,7 +82,8 @@ typedef void adapter_handler(const rjson *request, rjson *response);
 
 // Responds to requests until standard input closes, and returns the exit code. Calls `start` with
 // the fields of `init`, also for a reset, and `step` with those of `event`. If a response has
-// `state`, this function adds `sent`. Anything else on standard output goes to standard error.
+// `state`, this function adds `sent` and `results`. Anything else on standard output goes to
+// standard error.
 //
 // Before each `start`, calls `stop` unless it is NULL. The old cluster's IDs are still valid during
 // that call, and any messages are discarded.

@@ -43,7 +43,10 @@ public class Adapter {
       throw stub("heartbeat"); // STUB
     }
 
-    /** Submits a command without waiting for it to commit. Returns false if it is rejected. */
+    /**
+     * Submits a command without waiting for it to commit. Returns false if it is rejected. If your
+     * Raft later tells the client the outcome, pass that to the host's reportResult.
+     */
     boolean clientRequest(String command) throws Exception {
       throw stub("clientRequest"); // STUB
     }
@@ -130,6 +133,7 @@ public class Adapter {
    */
   static class Host {
     private final List<Map<String, ?>> sent = new ArrayList<>();
+    private final Map<String, List<String>> results = new HashMap<>();
     private final Set<String> timers = new TreeSet<>();
     private boolean electionTimerReset;
     /** The number of writes and sends until the server crashes. */
@@ -144,6 +148,17 @@ public class Adapter {
     synchronized void send(Map<String, ?> message) {
       lastEffect = "sent a message";
       if (effectsLeft-- > 0) sent.add(message);
+    }
+
+    /**
+     * Reports that a client is told that its command is committed, or that the entry which this
+     * server appended for it never will be. Do not call it if the outcome is unknown, or if the
+     * server rejects the request without appending it.
+     */
+    synchronized void reportResult(String command, boolean succeeded) {
+      lastEffect = "reported a result";
+      var outcome = succeeded ? "succeeded" : "failed";
+      if (effectsLeft > 0) results.computeIfAbsent(outcome, key -> new ArrayList<>()).add(command);
     }
 
     /**
@@ -192,9 +207,14 @@ public class Adapter {
     }
 
     private synchronized Map<String, ?> report() {
-      var messages = List.copyOf(sent);
+      var fields = new HashMap<String, Object>();
+      fields.put("sent", List.copyOf(sent));
+      fields.put("timers", timers);
+      fields.put("electionTimerReset", electionTimerReset);
+      if (!results.isEmpty()) fields.put("results", Map.copyOf(results));
       sent.clear();
-      return Map.of("sent", messages, "timers", timers, "electionTimerReset", electionTimerReset);
+      results.clear();
+      return fields;
     }
   }
 

@@ -49,7 +49,9 @@ class Server:
         stub("heartbeat")  # STUB
 
     def client_request(self, command):
-        """Submits a command without waiting for it to commit. Returns False if it is rejected."""
+        """Submits a command without waiting for it to commit. Returns False if it is rejected.
+        If your Raft later tells the client the outcome, pass that to host.report_result.
+        """
         return stub("client_request")  # STUB
 
     def receive(self, message):
@@ -122,6 +124,7 @@ class Host:
 
     def __init__(self):
         self.sent, self.timers, self.election_timer_reset = [], set(), False
+        self.results = {}
         self.effects_left = math.inf  # The number of writes and sends until the server crashes.
         self.last_effect = None  # The server's last use of this host in this step, in words.
 
@@ -131,6 +134,15 @@ class Host:
         """
         if self._take_effect("sent a message"):
             self.sent.append(message)
+
+    def report_result(self, command, succeeded):
+        """Reports that a client is told that its command is committed, or that the entry which this
+        server appended for it never will be. Do not call it if the outcome is unknown, or if the
+        server rejects the request without appending it.
+        """
+        self.last_effect = "reported a result"
+        if self.effects_left > 0:
+            self.results.setdefault("succeeded" if succeeded else "failed", []).append(command)
 
     def may_write(self):
         """Returns False if the server has crashed earlier in this step. Call it once before each
@@ -239,6 +251,7 @@ def step(event):
         server.restart()
     commands = server.commands()
     sent, host.sent = host.sent, []
+    results, host.results = host.results, {}
     return {
         "state": server.state(),
         "sent": sent,
@@ -246,6 +259,7 @@ def step(event):
         "electionTimerReset": host.election_timer_reset,
         "digest": json.dumps(commands),
         "executed": commands[-1] if commands else None,
+        **({"results": results} if results else {}),
     }
 
 

@@ -45,7 +45,10 @@ const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
     /** Fires the leader's heartbeat timer. */
     heartbeat: () => stub('heartbeat'), // STUB
 
-    /** Submits a command without waiting for it to commit. Returns false if it is rejected. */
+    /**
+     * Submits a command without waiting for it to commit. Returns false if it is rejected. If your
+     * Raft later tells the client the outcome, pass that to host.reportResult.
+     */
     clientRequest: (_command) => stub('clientRequest'), // STUB
 
     /** Delivers a message. Returns false if the server drops it without any effect. */
@@ -106,6 +109,7 @@ const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
 
 const servers = new Map<string, { server: Server; timers: Set<Timer> }>()
 const sent: Message[] = []
+const results: Record<'succeeded' | 'failed', string[]> = { succeeded: [], failed: [] }
 let electionTimerReset = false
 /** The number of writes and sends until the server crashes. */
 let effectsLeft = Infinity
@@ -130,6 +134,15 @@ const createHost = (timers: Set<Timer>) => ({
   /** Reports a message instead of delivering it. */
   send: (message: Message) => {
     if (takeEffect('sent a message')) sent.push(message)
+  },
+  /**
+   * Reports that a client is told that its command is committed, or that the entry which this
+   * server appended for it never will be. Do not call it if the outcome is unknown, or if the
+   * server rejects the request without appending it.
+   */
+  reportResult: (command: string, succeeded: boolean) => {
+    lastEffect = 'reported a result'
+    if (effectsLeft > 0) results[succeeded ? 'succeeded' : 'failed'].push(command)
   },
   /**
    * Returns false if the server has crashed earlier in this step. Call it once before each atomic
@@ -306,6 +319,7 @@ const step = async (input: Input): Promise<object> => {
     await server.restart()
   }
   const commands = server.commands()
+  const [succeeded, failed] = [results.succeeded.splice(0), results.failed.splice(0)]
   return {
     state: server.state(),
     sent: sent.splice(0),
@@ -313,6 +327,7 @@ const step = async (input: Input): Promise<object> => {
     electionTimerReset,
     digest: JSON.stringify(commands),
     executed: commands.at(-1) ?? null,
+    ...(succeeded.length + failed.length > 0 && { results: { succeeded, failed } }),
   }
 }
 

@@ -17,6 +17,7 @@ const examples = {
     VotesTwice: /violates SingleVote\n/,
     CommitsOldTerm: /violates CommitOwnTerm\n/,
     CutsLog: /violates AcknowledgedEntriesKept\n/,
+    FailsOnStepDown: /violates FailedCommandNotCommitted\n/,
   },
   'node examples/adapters/raft.mjs': {
     VoteNotOnDisk: /violates VoteRetention\n/,
@@ -35,6 +36,7 @@ const GOLDEN_FINDINGS: Readonly<Record<string, RegExp>> = {
   VotesTwice: /violates SingleVote\n/,
   CommitsOldTerm: /violates LeaderCompleteness/,
   CutsLog: /HandleAppendEntriesRequest\.log-shorter/,
+  FailsOnStepDown: /violates FailedCommandNotCommitted\n/,
   VoteNotOnDisk: /violates VoteRetention\n/,
   LongestLogWins: /violates ElectionRestriction\n/,
   MatchesWholeLog: /violates AcknowledgedEntriesHeld\n/,

@@ -51,7 +51,8 @@ impl Server {
         stub("heartbeat") // STUB
     }
 
-    /// Submits a command without waiting for it to commit. Returns false if it is rejected.
+    /// Submits a command without waiting for it to commit. Returns false if it is rejected. If your
+    /// Raft later tells the client the outcome, pass that to the host's `report_result`.
     fn client_request(&mut self, _command: &str) -> bool {
         stub("client_request") // STUB
     }
@@ -128,6 +129,7 @@ pub struct Host(Arc<Mutex<Effects>>);
 #[derive(Default)]
 struct Effects {
     sent: Vec<Value>,
+    results: HashMap<&'static str, Vec<String>>,
     timers: BTreeSet<&'static str>,
     election_timer_reset: bool,
     /// The number of writes and sends until the server crashes, if it crashes in this step.
@@ -142,6 +144,19 @@ impl Host {
     pub fn send(&self, message: Value) {
         if self.take_effect("sent a message") {
             self.effects().sent.push(message);
+        }
+    }
+
+    /// Reports that a client is told that its command is committed, or that the entry which this
+    /// server appended for it never will be. Do not call it if the outcome is unknown, or if the
+    /// server rejects the request without appending it.
+    pub fn report_result(&self, command: &str, succeeded: bool) {
+        let mut effects = self.effects();
+        effects.last = Some("reported a result");
+        if effects.left.unwrap_or(1) > 0 {
+            let outcome = if succeeded { "succeeded" } else { "failed" };
+            let commands = effects.results.entry(outcome).or_default();
+            commands.push(command.to_owned());
         }
     }
 
@@ -298,15 +313,20 @@ fn step(servers: &mut Servers, event: &Value) -> Value {
     }
     let (state, commands) = (server.state(), server.commands());
     let sent = mem::take(&mut host.effects().sent);
+    let results = mem::take(&mut host.effects().results);
     let effects = host.effects();
-    json!({
+    let mut response = json!({
         "state": state,
         "sent": sent,
         "timers": effects.timers,
         "electionTimerReset": effects.election_timer_reset,
         "digest": format!("{commands:?}"),
         "executed": commands.last(),
-    })
+    });
+    if !results.is_empty() {
+        response["results"] = json!(results);
+    }
+    response
 }
 
 /// Exits after an invalid response, so that `fuzz` blames the adapter and not your Raft.
