@@ -96,12 +96,15 @@ const showStep = (line: TraceLine, before: ObservedState): string => {
   const known = summaryOf(before)
   const isNewTerm = state.currentTerm !== before.currentTerm
   const { begun = [], served = [] } = line.reads ?? {}
+  const { succeeded = [], failed = [] } = line.results ?? {}
   const changes = [
     ...summaryOf(state).filter(
       (part) => !known.includes(part) || (isNewTerm && /^vote (?!none$)/.test(part)),
     ),
     ...begun.map((id) => `read ${id} begun`),
     ...served.map((id) => `read ${id} served`),
+    ...succeeded.map((command) => `${withoutPadding(command)} succeeded`),
+    ...failed.map((command) => `${withoutPadding(command)} failed`),
   ]
   const crash =
     line.interrupted === true && line.action !== 'Restart' ? ', cut short by a crash' : ''

@@ -34,6 +34,13 @@ test('RegisterClient shows the session that it opens, unless a crash loses its e
   ])
 })
 
+test('a row names the commands that succeed and fail in its step, without their padding', (t) => {
+  const results = { succeeded: ['v1___'], failed: ['v2'] }
+  t.deepEqual(rowsOf({ server: 's1', action: 'AppendEntries', results }), [
+    'Heartbeat timeout: v1 succeeded, v2 failed',
+  ])
+})
+
 test('a row names the reads that begin and are served in its step', (t) => {
   const reads = { begun: ['r2'], served: ['r1'] }
   t.deepEqual(rowsOf({ server: 's1', action: 'BeginReadRound', reads }), [
