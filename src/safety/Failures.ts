@@ -1,7 +1,7 @@
 /** The rule that a command whose client was given a definite failure is never committed. */
 import { hashOfText } from '../trace/Digest.ts'
 import type { CommandCopies } from './Commands.ts'
-import { fateOf } from './Fates.ts'
+import { fateOf, type WatchEnding } from './Fates.ts'
 import { check, locationOf, recordGap, type TraceLocation } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import type { EntryFact } from './LeaderLogs.ts'
@@ -53,14 +53,15 @@ const ownCopies = (
   return possible.every(isShown) ? possible : 'failureWithoutEntry'
 }
 
-const decide = (context: ResultContext, failure: ReportedFailure, isFinal: boolean): void => {
+const decide = (context: ResultContext, failure: ReportedFailure, ending?: WatchEnding): void => {
   const { monitor, watch } = context
   const { findings, committed } = monitor
   const { server, shown, candidates, at } = failure
+  if (ending === 'limit') return recordGap(findings, [RULE], 'limit', at)
   const fates = candidates.map(({ last }) => fateOf(monitor, last))
   const open = candidates[fates.indexOf('open')]
-  if (open !== undefined && !isFinal)
-    return watch.add(open.last, (isLast) => decide(context, failure, isLast))
+  if (open !== undefined && ending !== 'end')
+    return watch.add(open.last, (next) => decide(context, failure, next))
   const isUncommitted = ({ first }: Candidates): boolean =>
     first.index > (committed?.index ?? 0) || fateOf(monitor, first) === 'lost'
   const holds = candidates.every(isUncommitted)
@@ -97,5 +98,5 @@ export const checkFailure = (
     candidates: [first, ...others],
     at: locationOf(step.at),
   }
-  decide(context, failure, false)
+  decide(context, failure)
 }

@@ -22,11 +22,13 @@ export const fateOf = (monitor: MonitorState, { term, index }: EntryFact): Entry
   return index > lostAfter ? 'lost' : 'open'
 }
 
-/** Is called once. `isFinal` is true if the entry is still open, but can no longer be watched. */
-type Watcher = (isFinal: boolean) => void
+/** The reason that a watch ends: its entry is no longer open, the trace has ended, or a limit is reached. */
+export type WatchEnding = 'decided' | 'end' | 'limit'
+
+type Watcher = (ending: WatchEnding) => void
 
 export interface FateWatch {
-  /** Calls `watcher` when an open entry is committed or lost. */
+  /** Calls `watcher` once, when an open entry is committed or lost, or can no longer be watched. */
   readonly add: (entry: EntryFact, watcher: Watcher) => void
   /** Calls the watchers whose entries are no longer open. Call it after each line. */
   readonly update: () => void
@@ -47,15 +49,15 @@ const MAX_WATCHERS = 2 * WINDOW_SIZE
 export const createFateWatch = (monitor: MonitorState): FateWatch => {
   const terms = new Map<number, WatchedTerm>()
   let size = 0
-  const release = ({ byIndex }: WatchedTerm, index: number, isFinal: boolean): void => {
+  const release = ({ byIndex }: WatchedTerm, index: number, ending: WatchEnding): void => {
     const watchers = byIndex.get(index) ?? []
     byIndex.delete(index)
     size -= watchers.length
-    for (const watcher of watchers) watcher(isFinal)
+    for (const watcher of watchers) watcher(ending)
   }
-  const abandon = (term: number, watched: WatchedTerm): void => {
+  const abandon = (term: number, watched: WatchedTerm, ending: WatchEnding): void => {
     terms.delete(term)
-    for (const index of watched.byIndex.keys()) release(watched, index, true)
+    for (const index of watched.byIndex.keys()) release(watched, index, ending)
   }
   const updateTerm = (term: number, watched: WatchedTerm): void => {
     const { committedThrough, lostAfter } = boundsOf(monitor, term)
@@ -65,14 +67,15 @@ export const createFateWatch = (monitor: MonitorState): FateWatch => {
     Object.assign(watched, { committedThrough, lostAfter })
     if (visitsAll) {
       for (const index of byIndex.keys())
-        if (index <= committedThrough || index > lostAfter) release(watched, index, false)
+        if (index <= committedThrough || index > lostAfter) release(watched, index, 'decided')
     } else
-      for (let index = from + 1; index <= committedThrough; index++) release(watched, index, false)
+      for (let index = from + 1; index <= committedThrough; index++)
+        release(watched, index, 'decided')
     if (byIndex.size === 0) terms.delete(term)
   }
   return {
     add: ({ term, index }, watcher) => {
-      if (size >= MAX_WATCHERS) return watcher(true)
+      if (size >= MAX_WATCHERS) return watcher('limit')
       const watched: WatchedTerm = terms.get(term) ?? {
         byIndex: new Map(),
         ...boundsOf(monitor, term),
@@ -85,11 +88,11 @@ export const createFateWatch = (monitor: MonitorState): FateWatch => {
     },
     update: () => {
       for (const [term, watched] of terms)
-        if (terms.size > MAX_TERMS) abandon(term, watched)
+        if (terms.size > MAX_TERMS) abandon(term, watched, 'limit')
         else updateTerm(term, watched)
     },
     finish: () => {
-      for (const [term, watched] of terms) abandon(term, watched)
+      for (const [term, watched] of terms) abandon(term, watched, 'end')
     },
   }
 }

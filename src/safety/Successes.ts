@@ -161,8 +161,8 @@ export const createSuccessCheck = (context: ResultContext) => {
     const open = entries[fates.indexOf('open')]
     if (open === undefined || fates.includes('committed')) return
     if (atEnd) return refuteByReplicas(context, success, true)
-    watch.add(open, (isFinal) =>
-      isFinal && !atEnd ? countGap(context, success, 'limit') : follow(success),
+    watch.add(open, (ending) =>
+      ending === 'limit' ? countGap(context, success, 'limit') : follow(success),
     )
   }
   const judge = (success: ReportedSuccess): void => {

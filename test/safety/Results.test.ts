@@ -290,6 +290,16 @@ test('every result of a large batch is checked, as its entries are committed one
   t.like(monitorAll([answered]).rules[SUCCESS], { status: 'checked', held: 5000 })
 })
 
+test('a failure that can no longer be watched is not counted as true', (t) => {
+  const terms = Array.from({ length: 20 }, (_, k) => k + 1)
+  const attempts = terms.map((term) =>
+    fails(leader('s1', term, [{ term, value: `v${term}` }]), `v${term}`),
+  )
+  const outcome = monitorAll(attempts).rules[FAILURE]
+  t.like(outcome, { status: 'partly checked', held: 17, unknown: 3 })
+  t.regex(outcome.unsettled?.reason ?? '', /limits/)
+})
+
 test('a command in too many terms is no longer identified', (t) => {
   const terms = Array.from({ length: 20 }, (_, k) => k + 1)
   const attempts = terms.map((term) => leader('s1', term, [{ term, value: 'a' }]))
