@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import type { GalleryBug } from '../../../src/fuzz/gallery/GalleryBug.ts'
+import { NO_RESULTS } from '../../../src/fuzz/gallery/Results.ts'
 import { isExplained } from './Attribution.ts'
 import type { Library, LibraryFeature } from './Library.ts'
 import { type SearchTotals, traceDirectoryOf } from './Search.ts'
@@ -22,8 +23,9 @@ export const savedResultsOf = (library: Library): LibraryResults =>
 
 export const hasResult = (outcome = ''): boolean => /^(not )?affected$/.test(outcome)
 
-/** Returns true if a gallery test has a result, or needs nothing that the library lacks. */
+/** Returns true if a gallery test has a result, or needs nothing that the library or its harness lacks. */
 const isApplicable = ({ lacks, alwaysUses = {} }: Library, test: GalleryBug, outcome = '') => {
+  if (outcome === NO_RESULTS) return false
   const { name, optionSets = [[]], excludedOption } = test
   const needs: readonly LibraryFeature[] = [
     ...(name.startsWith('Chunk') ? (['chunks'] as const) : []),

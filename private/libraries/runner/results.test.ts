@@ -1,6 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
+import { NO_RESULTS } from '../../../src/fuzz/gallery/Results.ts'
 import { isSafeDeviation, isSuspicious } from '../../../src/check/principles/Deviations.ts'
 import { LIBRARIES } from './Libraries.ts'
 import type { Library, LibraryBug } from './Library.ts'
@@ -95,6 +96,7 @@ test('a gallery test applies unless the library lacks every way to run it', (t) 
   t.false(
     applies('UncommittedConfigurationIgnored', { alwaysUses: { ConfigurationAppliedLate: '' } }),
   )
+  t.false(applies('SuccessBeforeCommit', {}, NO_RESULTS))
   t.false(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }))
   t.true(applies('ChunksOutOfOrder', { lacks: { chunks: '' } }, 'affected'))
 })

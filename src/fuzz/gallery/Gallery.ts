@@ -1,6 +1,7 @@
 /** All runs of the bug gallery, in the order in which they are tested (docs/check/adapters.md). */
 import { type FuzzStage, includesStage, STAGE_OPTIONS, stagesThrough } from '../Stages.ts'
 import type { GalleryBug } from './GalleryBug.ts'
+import { additionBugs } from './Additions.ts'
 import { clientBugs } from './Clients.ts'
 import { electionBugs } from './Elections.ts'
 import { learnerBugs } from './Learners.ts'
@@ -8,6 +9,8 @@ import { leaseBugs } from './Leases.ts'
 import { membershipBugs } from './Membership.ts'
 import { nonVoterBugs } from './NonVoters.ts'
 import { replicationBugs } from './Replication.ts'
+import { resultBugs } from './Results.ts'
+import { snapshotRaceBugs } from './SnapshotRaces.ts'
 import { snapshotBugs } from './Snapshots.ts'
 import { storageBugs } from './Storage.ts'
 
@@ -19,6 +22,9 @@ export const gallery: readonly GalleryBug[] = [
   ...nonVoterBugs,
   ...learnerBugs,
   ...snapshotBugs,
+  ...snapshotRaceBugs,
+  ...additionBugs,
+  ...resultBugs,
   ...clientBugs,
   ...leaseBugs,
 ]

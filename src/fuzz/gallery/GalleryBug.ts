@@ -142,8 +142,10 @@ const startCluster = async (
       network: createNetwork(),
       inputs: [],
       reads: [],
+      steps: [],
       latest,
       slow: new Set(),
+      slowToApply: new Set(),
       ...(expiresLeases && { leases: createLeaseGrants((id) => latest.get(id)?.state ?? {}) }),
     }
   }

@@ -1,9 +1,11 @@
 /** Building blocks for the gallery runs that take and send snapshots. */
 import type { Index, ServerId } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
+import type { AdapterNetwork } from '../Schedule.ts'
 import {
   abortRun,
   assume,
+  backlogOf,
   commitIndexOf,
   type GalleryCluster,
   hasLogOf,
@@ -14,6 +16,7 @@ import {
   perform,
   snapshotIndexOf,
   stateField,
+  tryInput,
 } from './GalleryCluster.ts'
 import { bootstrap, exchange, exchangeUntil, propose, replicate, sendHeartbeat } from './Steps.ts'
 
@@ -22,6 +25,20 @@ export const isChunk = ({ message }: AdapterEnvelope): boolean =>
 
 export const isLastChunk = (envelope: AdapterEnvelope): boolean =>
   isChunk(envelope) && envelope.message.done !== false
+
+/** Returns true if a leader has sent a peer any chunk of the snapshot that ends at `index`, or of a later one. */
+export const hasSentSnapshot = (
+  network: AdapterNetwork,
+  [leader, peer]: readonly [ServerId, ServerId],
+  index: Index = 0,
+): boolean =>
+  network
+    .history()
+    .filter(isChunk)
+    .some(
+      ({ message: { source, dest, lastIncludedIndex = index } }) =>
+        source === leader && dest === peer && lastIncludedIndex >= index,
+    )
 
 /** Returns a predicate for a chunk that continues or completes a snapshot. Without offsets, it counts the chunks. */
 const matchLaterChunk = () => {
@@ -61,6 +78,32 @@ export const compactPastFollower = async (c: GalleryCluster, server = 's1'): Pro
   await propose(c, 's1', 2)
   await replicate(c, 's1', 's2')
   return compact(c, server)
+}
+
+/** The number of commands within which a server that snapshots by itself, or keeps trailing entries, must compact. */
+const MAX_COMMANDS = 12
+
+/**
+ * Has a leader commit commands until its snapshot covers two entries that `behind` lacks. Unlike `compact`, this
+ * also works for a server that takes its snapshots by itself.
+ *
+ * @param commit commits one more command without `behind`
+ */
+export const outgrowLog = async (
+  c: GalleryCluster,
+  [leader, behind]: readonly [ServerId, ServerId],
+  commit: () => Promise<unknown>,
+): Promise<void> => {
+  const index = Math.max(lastIndexOf(c, behind), commitIndexOf(c, leader)) + 2
+  for (let k = 0; k < MAX_COMMANDS; k++) {
+    await commit()
+    if (snapshotIndexOf(c, leader) >= index) return
+    const isDue = commitIndexOf(c, leader) - backlogOf(c, leader) >= index
+    if (isDue && !c.does.includes('TakeSnapshot'))
+      await tryInput(c, { server: leader, action: 'TakeSnapshot' })
+    if (snapshotIndexOf(c, leader) >= index) return
+  }
+  abortRun(`the test needs ${leader} to compact its log, but it did not`)
 }
 
 /** Like `exchangeUntil`, but blames trailing entries if the follower catches up without a snapshot that it should need. */

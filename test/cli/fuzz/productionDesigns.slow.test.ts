@@ -68,6 +68,8 @@ for (const [design, bug, name] of [
   ['SnapshotsOnDemand', 'SentSnapshotHasOldTerm', 'StateMachineSafety'],
   ['SnapshotsOnDemand', 'SentSnapshotHasOldConfiguration', 'SnapshotConfiguration'],
   ['CatchUpBeforeJoint', 'CatchUpSkipsJoint', 'entry-appended-without-cause'],
+  ['CatchUpBeforeJoint', 'CatchUpSendsNothing', 'NewServerNeverCatchesUp'],
+  ['CatchUpBeforeJoint', 'CatchUpNeverEnds', 'CaughtUpServerNeverAdded'],
 ] as const)
   test.serial(`${bug} fails with ${name}`, async (t) => {
     t.like(await firstFinding(design, bug), { code: 1, name })

@@ -1,6 +1,7 @@
 /** Tests that a saved run fails while its bug is there, and passes once it is fixed. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
+import { answeringClients } from '../../../scripts/mutants/faultyApplications.ts'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import { version } from '../../../src/cli/version.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
@@ -18,6 +19,7 @@ const reporting = (config: Partial<CoreAdapterOptions> = {}): Responder => {
     waitsFor: ['ApplyEntry'],
     executes: true,
     reportsReads: true,
+    application: answeringClients(),
     show: (state, s) =>
       isLate ? state : { ...state, configuration: configurationUpTo(s, s.log.length) },
     ...config,

@@ -17,6 +17,7 @@ import {
   inputText,
   type ReadyResponse,
 } from '../../../src/trace/Adapter.ts'
+import { answeringClients } from '../../../scripts/mutants/faultyApplications.ts'
 import { coreAdapter, type CoreAdapterOptions } from '../coreAdapter.ts'
 
 /**
@@ -33,6 +34,7 @@ export const coreSubject = (
     waitsFor: ['ApplyEntry'],
     executes: true,
     reportsReads: true,
+    application: answeringClients(),
     show: (state, s) => ({ ...state, configuration: configurationUpTo(s, s.log.length) }),
     ...core,
   })

@@ -103,7 +103,12 @@ class CatchUpBeforeJoint(Raft):
 
     def acknowledged(self, j, k):
         super().acknowledged(j, k)
-        self.begin_change()
+        if BUG != "CatchUpNeverEnds":
+            self.begin_change()
+
+    def replicate(self, j, count=None):
+        if j in self.voters or BUG != "CatchUpSendsNothing":
+            super().replicate(j, count)
 
     def settle(self):
         super().settle()

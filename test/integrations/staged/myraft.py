@@ -7,6 +7,8 @@ import zlib
 BUGS = [
     "AsInTheLesson",  # Truncates after prevLogIndex instead of at the first conflict.
     "BatchTakesTail",  # The batch size follows the name, as in BatchTakesTail8.
+    "CatchUpNeverEnds",
+    "CatchUpSendsNothing",
     "CatchUpSkipsJoint",
     "DenialResetsTimer",
     "HeartbeatKeepsTimer",
