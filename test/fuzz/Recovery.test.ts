@@ -4,6 +4,8 @@ import { none } from 'fp-ts/lib/Option.js'
 import { finishStep, recover } from '../../src/fuzz/Recovery.ts'
 import { handlerOf, type ScheduleView } from '../../src/fuzz/Schedule.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
+import { HandleInstallSnapshotRequest, InstallSnapshot } from '../../src/raft/Compaction.ts'
+import { membersOf } from '../../src/raft/Configuration.ts'
 import { BecomeLeader, HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
@@ -92,22 +94,46 @@ test('a follower that ignores leaderCommit is stuck once every server is up', (t
   })
 })
 
-test('with late configurations, a leader replaces a snapshot that omits a member', (t) => {
-  const snapshotsWith = (...options: readonly OptionName[]): number => {
-    const cluster = uncheckedCore({
-      servers: serverIds(2),
-      initialVoters: ['s1'],
-      options: ['SingleServerChanges', 'Compaction', ...options],
-    })
-    const inputs = [
-      { action: 'TakeSnapshot' },
-      { action: 'AddLearner', args: { j: 's2' } },
-    ] as const
-    t.is(outcomeOf(withLeaderInputs(cluster, inputs)), 'recovered')
-    return cluster.lines.filter(({ action }) => action === 'TakeSnapshot').length
+/** Returns a cluster whose leader has added a learner after taking a snapshot. */
+const joiningAfterSnapshot = (rules: Rules, ...options: readonly OptionName[]): Cluster =>
+  withLeaderInputs(
+    uncheckedCore(
+      {
+        servers: serverIds(2),
+        initialVoters: ['s1'],
+        options: ['SingleServerChanges', 'Compaction', ...options],
+      },
+      rules,
+    ),
+    [{ action: 'TakeSnapshot' }, { action: 'AddLearner', args: { j: 's2' } }],
+  )
+
+const snapshotsIn = ({ lines }: Cluster): number =>
+  lines.filter(({ action }) => action === 'TakeSnapshot').length
+
+test('a recovery takes no snapshot for a new server that ignores one which omits it', (t) => {
+  const ignoring: Rules = {
+    HandleInstallSnapshotRequest: onlyIf(
+      HandleInstallSnapshotRequest,
+      (s, { m }) => 'configuration' in m && membersOf(m.configuration).includes(s.id),
+    ),
   }
-  t.is(snapshotsWith('ConfigurationAppliedLate'), 2)
-  t.is(snapshotsWith(), 1)
+  const faulty = joiningAfterSnapshot(ignoring, 'ConfigurationAppliedLate')
+  t.like(outcomeOf(faulty), { symptom: 'member-lags' })
+  const correct = joiningAfterSnapshot({}, 'ConfigurationAppliedLate')
+  t.is(outcomeOf(correct), 'recovered')
+  t.deepEqual([faulty, correct].map(snapshotsIn), [1, 1])
+})
+
+test('with late configurations, a leader that holds back a snapshot which omits a member gets a new one', (t) => {
+  const holdingBack: Rules = {
+    InstallSnapshot: onlyIf(InstallSnapshot, ({ snapshot }, { j }) =>
+      membersOf(snapshot.configuration).includes(j),
+    ),
+  }
+  const late = joiningAfterSnapshot(holdingBack, 'ConfigurationAppliedLate')
+  t.deepEqual([outcomeOf(late), snapshotsIn(late)], ['recovered', 2])
+  t.like(outcomeOf(joiningAfterSnapshot(holdingBack)), { symptom: 'member-lags' })
 })
 
 test('a deadlock of the specification is not a stuck cluster', (t) => {
