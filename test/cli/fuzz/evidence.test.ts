@@ -96,6 +96,12 @@ const IDLE_RAFTS: readonly (readonly [string, () => Responder, readonly string[]
     'membership change',
   ],
   [
+    'removes servers, but declines every addition',
+    () => declining(['AddServer'], ['SingleServerChanges']),
+    ['--only', 'gallery'],
+    'addition of a voter',
+  ],
+  [
     'declines every snapshot',
     () => declining(['TakeSnapshot'], ['Compaction']),
     SEARCH,
