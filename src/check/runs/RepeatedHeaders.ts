@@ -16,6 +16,9 @@ interface RepeatedHeader {
   restart?: number
 }
 
+/** The repeated headers of each file that has an event. */
+export type RepeatedHeaders = Map<string, RepeatedHeader[]>
+
 /** Returns the lines that prove a run's violations, and the first line of each deviation that fails it. */
 export const failingLinesOf = (
   run: RunFiles,
@@ -29,23 +32,26 @@ export const failingLinesOf = (
   ),
 ]
 
-export const createRepeatedHeaders = () => {
-  const byFile = new Map<string, RepeatedHeader[]>()
-  return {
-    /** Takes each file's lines in their order. */
-    add: (file: string, { line, number, repeatedHeader }: NumberedLine): void => {
-      const headers = byFile.get(file)
-      // No run has ended before a file's first event.
-      if (headers === undefined) byFile.set(file, [])
-      else if (repeatedHeader !== undefined) headers.push({ line: repeatedHeader })
-      const last = headers?.at(-1)
-      if (last !== undefined && namesOf(line).includes('Restart')) last.restart ??= number
-    },
-    /** Returns a header that precedes one of the failing lines, with no Restart in between. */
-    before: (failing: readonly TraceLocation[]): TraceLocation | undefined =>
-      failing.flatMap(({ file, line }) => {
-        const header = byFile.get(file)?.findLast((each) => each.line < line)
-        return header && line < (header.restart ?? Infinity) ? { file, line: header.line } : []
-      })[0],
-  }
+/** Records the header that precedes a line, or its Restart. Takes each file's lines in their order. */
+export const noteHeader = (
+  byFile: RepeatedHeaders,
+  file: string,
+  { line, number, repeatedHeader }: NumberedLine,
+): void => {
+  const headers = byFile.get(file)
+  // No run has ended before a file's first event.
+  if (headers === undefined) byFile.set(file, [])
+  else if (repeatedHeader !== undefined) headers.push({ line: repeatedHeader })
+  const last = headers?.at(-1)
+  if (last !== undefined && namesOf(line).includes('Restart')) last.restart ??= number
 }
+
+/** Returns a header that precedes one of the failing lines, with no Restart in between. */
+export const headerBefore = (
+  byFile: RepeatedHeaders,
+  failing: readonly TraceLocation[],
+): TraceLocation | undefined =>
+  failing.flatMap(({ file, line }) => {
+    const header = byFile.get(file)?.findLast((each) => each.line < line)
+    return header && line < (header.restart ?? Infinity) ? { file, line: header.line } : []
+  })[0]

@@ -40,6 +40,10 @@ export interface TraceSource {
   readonly decoded?: OpenTrace | undefined
 }
 
+/** Returns true if a source has all lines of a complete file, unchanged, so that its name is enough to read it. */
+export const isWholeFile = ({ peek, readLines, server, skips, correct }: TraceSource): boolean =>
+  (peek ?? readLines ?? server ?? skips ?? correct) === undefined
+
 const CHUNK_BYTES = 1 << 16
 
 async function* inChunks(bytes: Uint8Array, size = CHUNK_BYTES): AsyncIterable<Uint8Array> {
@@ -132,7 +136,8 @@ const readIfShort = async (source: TraceSource, maxBytes: number) => {
 
 /**
  * Decodes as many of the sources as fit in `maxBytes` of text, so that the passes of a check do not
- * each parse them. Omits a source that is still growing, is only part of a file or has no valid header.
+ * each parse them. Omits a source that is still growing, is only part of a file, has no valid header, or
+ * is decoded already.
  */
 export const decodeSources = async (
   sources: readonly TraceSource[],
@@ -141,7 +146,7 @@ export const decodeSources = async (
   const decoded = new Map<TraceSource, OpenTrace>()
   let remaining = maxBytes
   for (const source of sources) {
-    if (source.readLines !== undefined) continue
+    if ((source.readLines ?? source.decoded) !== undefined) continue
     const bytes = await readIfShort(source, remaining)
     if (bytes === undefined) continue
     const open = () => Promise.resolve(E.right(replay(bytes.chunks)))

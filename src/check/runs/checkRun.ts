@@ -13,7 +13,7 @@ import {
 import { type SafetyResult, withMissing } from '../../safety/SafetyResult.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
-import type { LineLocation, LineOrder, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { checkInitialStates, noEvent } from '../../trace/Read.ts'
 import type { ConformanceResult } from '../ConformanceResult.ts'
 import type { ProgressResult } from '../../progress/ProgressResult.ts'
@@ -21,33 +21,24 @@ import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
 import { searchHeaderOf } from '../state/PendingReads.ts'
 import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
-import { type EarlyLine, inEveryOrder, reliesOnOrder, withUnsettledOrder } from './EarlyLines.ts'
+import { type EarlyLine, inEveryOrder, withUnsettledOrder } from './EarlyLines.ts'
 import { headerWithChanges, MEMBERSHIP_FIELDS } from './HiddenChanges.ts'
 import { findLoggingMistake, type LoggingMistake } from './LoggingMistakes.ts'
+import { createMonitorPass, orderOf } from './MonitorPass.ts'
 import { missingLines, type Obstacle, type SkippedLine } from './Obstacles.ts'
 import { type OrderWatch, type SearchFactory, watchOrder } from './OutOfOrder.ts'
 import { locate, mapFiles, type RunFiles } from './PerServerRun.ts'
 import { withRejectedChanges } from './RejectedChanges.ts'
-import { failingLinesOf } from './RepeatedHeaders.ts'
+import { failingLinesOf, headerBefore } from './RepeatedHeaders.ts'
 import { reviewFailure } from './reviewFailure.ts'
-import { type FeedOptions, runCheckers } from './runCheckers.ts'
+import { type FeedOptions, runCheckers, startRemoteMonitor } from './runCheckers.ts'
 import { createRunSearch, type RunSearch, type SearchDetails } from './SearchRun.ts'
 import { isGroupedByServer, splitByServer } from './SharedFile.ts'
-import { createTolerantMonitor } from './TolerantMonitor.ts'
 import { decodeSources, type InputProblem, scanLines } from './TraceSources.ts'
 
 export interface RunOptions extends FeedOptions, CheckPolicy {
   /** Runs only the safety monitor. */
   readonly safetyOnly?: boolean
-  /** Is called at most once, if a long run violates a rule that is not waived. The check continues. */
-  readonly onViolation?: (violation: EarlyViolation) => void
-}
-
-/** A violation in a run whose check has not finished. */
-export interface EarlyViolation {
-  readonly run: string
-  readonly rule: string
-  readonly at: TraceLocation | undefined
 }
 
 export interface CheckedRun extends Partial<SearchDetails> {
@@ -87,7 +78,7 @@ const MAX_DECODED_BYTES = 2 << 20
 const withShortFilesDecoded = async (run: RunFiles): Promise<RunFiles> => {
   const sources = run.files.map(({ source }) => source)
   const decoded = await decodeSources(sources, MAX_DECODED_BYTES)
-  return mapFiles(run, (source) => ({ ...source, decoded: decoded.get(source) }))
+  return mapFiles(run, (source) => ({ ...source, decoded: source.decoded ?? decoded.get(source) }))
 }
 
 /** Returns the header with the options that it and its lines imply, and with the caller's names added. */
@@ -126,18 +117,6 @@ const previewFields = async ({ header, files }: RunFiles) => {
         if (number > PREVIEW_LINES || hasBasicVariables(logged)) break
       }
   return logged
-}
-
-const orderOf = ({ header, files }: RunFiles): LineOrder =>
-  files.length > 1 ? 'per-server' : (header.order ?? 'causal')
-
-const monitorFor = (run: RunFiles, { waitForMore }: RunOptions, logged: LoggedFields) => {
-  const { header, files } = run
-  const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
-  if (files.length === 1) return createTolerantMonitor(header, orderOf(run), headerAt, logged)
-  // Files that are still growing do not yet show every server's last steps.
-  const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !waitForMore)
-  return createTolerantMonitor({ ...header, complete }, 'per-server', headerAt, logged)
 }
 
 /** Rereads the lines that prove the most serious violation. */
@@ -182,33 +161,6 @@ const findSetupProblem = (
 const hasEnded = (search: RunSearch | undefined): boolean =>
   search !== undefined && (search.tally.firstFailure() !== undefined || search.tally.hasStopped())
 
-/** The number of lines after which the monitor is asked for violations. A shorter run gets only its report. */
-const VIOLATION_INTERVAL = 2000
-
-/** Returns options whose `onProgress` also passes the run's first violation to `onViolation`. */
-const withViolationReport = (
-  { name }: RunFiles,
-  options: RunOptions,
-  violation: () => SafetyResult['violations'][number] | undefined,
-): RunOptions => {
-  const { onProgress, onViolation } = options
-  if (onViolation === undefined) return options
-  let lines = 0
-  let isReported = false
-  return {
-    ...options,
-    onProgress: (events) => {
-      onProgress?.(events)
-      if (isReported || ++lines % VIOLATION_INTERVAL !== 0) return
-      const found = violation()
-      // The check may yet find that the file is out of order, and withdraw such a violation.
-      if (found === undefined || reliesOnOrder(found)) return
-      isReported = true
-      onViolation({ run: name, rule: found.rule, at: found.witness.at(-1) })
-    },
-  }
-}
-
 /** Returns the problem with a run that has no events. */
 const noEventsIn = (
   { name }: RunFiles,
@@ -243,8 +195,13 @@ const bareSearchOf =
 /** Runs the monitor and the search on a run's files. The search ends if `order` finds them out of order. */
 const examine = async (run: RunFiles, setup: RunSetup, order?: OrderWatch) => {
   const { options, policy, logged, searchHeader } = setup
-  const monitor = monitorFor(run, options, { ...logged })
-  const violation = () => monitor.violations().find((each) => !isWaived(each, policy))
+  const { upTo, onViolation } = options
+  const settings = { policy, logged, upTo, isGrowing: options.waitForMore !== undefined }
+  // Start it first, so that it gets ready while the specification loads.
+  const remote = options.safetyOnly ? undefined : await startRemoteMonitor(run, options, settings)
+  // The remote monitor may have reported a violation before it failed.
+  const monitor = createMonitorPass(run, settings, remote ? undefined : onViolation)
+  const { violation } = monitor
   const isViolationAt = (at: LineLocation): boolean => {
     const last = violation()?.witness.at(-1)
     return last?.line === at.line && last.file === locate(run, at).file
@@ -262,14 +219,11 @@ const examine = async (run: RunFiles, setup: RunSetup, order?: OrderWatch) => {
   const isDecided = (): boolean =>
     options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))
   const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true
-  const feeding = {
-    ...withViolationReport(run, options, violation),
-    pause: () => order?.pause() ?? options.pause?.(),
-  }
-  const monitored = await runCheckers(run, feeding, { monitor, search, waitForMore, isDecided })
+  const feeding = { ...options, pause: () => order?.pause() ?? options.pause?.() }
+  const checkers = { monitor, remote, search, waitForMore, isDecided }
   return pipe(
-    monitored,
-    E.map((result) => ({ ...result, run, search, impossibleAt: monitor.firstImpossible() })),
+    await runCheckers(run, feeding, checkers),
+    E.map(({ lineCount: _lineCount, ...result }) => ({ ...result, run, search })),
   )
 }
 
@@ -401,7 +355,7 @@ const checkResolved = async (
     policy,
     ...found,
     ...reviewed,
-    secondRunAt: headers.before(failingLinesOf(run, safety, reviewed?.conformance, policy)),
+    secondRunAt: headerBefore(headers, failingLinesOf(run, safety, reviewed?.conformance, policy)),
     verdict: verdictOf(safety, reviewed?.conformance, policy),
     witness: await readWitness(run, safety, policy),
     loggingMistake: await findLoggingMistake(read, safety, reviewed?.conformance, policy),

@@ -1,13 +1,26 @@
-/** Reads the files of a run, and feeds their lines to the safety monitor, the progress tracker and the search. */
+/** Reads the files of a run, and feeds their lines to the monitor and the search, in one pass or in two. */
 import * as E from 'fp-ts/lib/Either.js'
-import { createProgressTracker } from '../../progress/ProgressTracker.ts'
-import type { SafetyMonitor } from '../../safety/Monitor.ts'
-import { type Obstacle, obstacleIn } from './Obstacles.ts'
+import type {
+  EarlyViolation,
+  MonitorFindings,
+  MonitorPass,
+  MonitorSettings,
+} from './MonitorPass.ts'
 import type { RunFiles } from './PerServerRun.ts'
-import { createRepeatedHeaders } from './RepeatedHeaders.ts'
 import { openRun, readInBatches, readInStep, type RunReader } from './RunReader.ts'
 import type { RunSearch, RunSearchOptions } from './SearchRun.ts'
-import type { InputProblem } from './TraceSources.ts'
+import { type InputProblem, isWholeFile } from './TraceSources.ts'
+
+interface LinesRead extends Pick<RunReader, 'tornLines' | 'skipped'> {
+  readonly lineCount: number
+}
+
+export type MonitorOutcome = E.Either<InputProblem, MonitorFindings & LinesRead>
+
+export interface RemoteMonitor {
+  /** Resolves to undefined if the monitor has failed. It then runs here, after the search. */
+  readonly outcome: Promise<MonitorOutcome | undefined>
+}
 
 export interface FeedOptions extends RunSearchOptions {
   /**
@@ -15,13 +28,25 @@ export interface FeedOptions extends RunSearchOptions {
    * the run has not failed, and resolves to true to read the files again.
    */
   readonly waitForMore?: () => Promise<boolean>
-  /** Is called after each line with the number of lines that the safety monitor has read. */
+  /** Is called after each line with the number of lines that have been read. */
   readonly onProgress?: (events: number) => void
+  /** Is called at most once, if a long run violates a rule that is not waived. The check continues. */
+  readonly onViolation?: (violation: EarlyViolation) => void
+  /**
+   * Starts `monitorAlone` on the same files, so that it runs alongside the search, and
+   * reports its early violation. Resolves to undefined if that would not save time.
+   */
+  readonly monitorElsewhere?: (
+    run: RunFiles,
+    settings: MonitorSettings,
+  ) => Promise<RemoteMonitor | undefined>
 }
 
 /** The consumers of a run's lines. */
 interface Checkers {
-  readonly monitor: SafetyMonitor
+  readonly monitor: MonitorPass
+  /** The result of `startRemoteMonitor`. */
+  readonly remote: RemoteMonitor | undefined
   readonly search: RunSearch | undefined
   /** Returns true if the files should be read again. */
   readonly waitForMore: () => Promise<boolean>
@@ -29,18 +54,24 @@ interface Checkers {
   readonly isDecided: () => boolean
 }
 
-/** Reads all files once. Returns the lines that were ignored, or the first problem. */
+/** Reads all files once, and reports the progress. Returns the first problem, if any. */
 const readRun = async (
   run: RunFiles,
-  onLine: Parameters<typeof openRun>[1],
+  { onProgress }: FeedOptions,
   consume: (reader: RunReader) => Promise<void>,
-): Promise<E.Either<InputProblem, Pick<RunReader, 'tornLines' | 'skipped'>>> => {
-  const reader = await openRun(run, onLine)
+  onLine?: MonitorPass['add'],
+): Promise<E.Either<InputProblem, LinesRead>> => {
+  let lineCount = 0
+  const reader = await openRun(run, (file, line) => {
+    onLine?.(file, line)
+    lineCount++
+    onProgress?.(lineCount)
+  })
   if (E.isLeft(reader)) return reader
   await consume(reader.right).finally(reader.right.close)
   const problem = reader.right.problem()
   const { tornLines, skipped } = reader.right
-  return problem === undefined ? E.right({ tornLines, skipped }) : E.left(problem)
+  return problem === undefined ? E.right({ tornLines, skipped, lineCount }) : E.left(problem)
 }
 
 /**
@@ -79,23 +110,93 @@ const consumeLines = async (
   while (search === undefined && (await waitForMore()))
 }
 
-/** Runs the monitor, the progress tracker and the search. Returns the first problem, if any. */
-export const runCheckers = async (run: RunFiles, options: FeedOptions, checkers: Checkers) => {
-  const { monitor, search } = checkers
-  const { upTo = Infinity } = options
-  const tracker = createProgressTracker(run.header)
-  const headers = createRepeatedHeaders()
-  let events = 0
-  let obstacle: Obstacle | undefined
-  const feedMonitor: Parameters<typeof openRun>[1] = (file, numbered) => {
-    const { line, number } = numbered
-    const at = { file, line: number }
-    monitor.add(line, at)
-    headers.add(file, numbered)
-    obstacle ??= obstacleIn(run.header, numbered)
-    if (number <= upTo) tracker.add(line, at)
-    options.onProgress?.(++events)
+const finished = (monitor: MonitorPass, read: E.Either<InputProblem, LinesRead>): MonitorOutcome =>
+  E.isLeft(read) ? read : E.right({ ...monitor.finish(), ...read.right })
+
+/** Gives the monitor a pass of its own over complete files, of which it takes the first `maxLines` lines. */
+export const monitorAlone = async (
+  run: RunFiles,
+  options: FeedOptions,
+  monitor: MonitorPass,
+  maxLines = Infinity,
+): Promise<MonitorOutcome> => {
+  let lines = 0
+  const add: MonitorPass['add'] = (file, line) => {
+    if (++lines <= maxLines) monitor.add(file, line)
   }
+  const read = await readRun(run, options, (reader) => readInStep(reader, monitor.pick), add)
+  const outcome = finished(monitor, read)
+  // The merge can take much longer than this pass.
+  if (E.isRight(outcome) && run.files.length > 1) monitor.reportViolation()
+  return outcome
+}
+
+/** Gives the search a pass of its own over complete files. A merge ends early once `isVoid` returns true. */
+const searchAlone = (
+  run: RunFiles,
+  options: FeedOptions,
+  search: RunSearch,
+  isVoid = (): boolean => false,
+) =>
+  readRun(run, options, ({ files }) => {
+    const [only, another] = files
+    if (only !== undefined && another === undefined)
+      return readInBatches(only, search.add, options.pause)
+    const logs = files.map(({ server = '', next }) => ({
+      server,
+      next: () => (isVoid() ? Promise.resolve(undefined) : next()),
+    }))
+    return search.merge(logs, undefined, isVoid)
+  })
+
+/** Offers the monitor's pass to the caller, unless the run is in memory or its files alone do not give its lines. */
+export const startRemoteMonitor = async (
+  run: RunFiles,
+  options: FeedOptions,
+  settings: MonitorSettings,
+): Promise<RemoteMonitor | undefined> =>
+  mayReadAhead(options) &&
+  run.files.every(({ source }) => isWholeFile(source)) &&
+  run.files.some(({ source }) => source.decoded === undefined)
+    ? options.monitorElsewhere?.(run, settings)
+    : undefined
+
+const searchAlongside = async (
+  run: RunFiles,
+  options: FeedOptions,
+  search: RunSearch,
+  monitor: MonitorPass,
+  remote: RemoteMonitor,
+): Promise<MonitorOutcome> => {
+  let isInvalid = false
+  const [searched, outcome] = await Promise.all([
+    searchAlone(run, options, search, () => isInvalid),
+    remote.outcome.then((result) => {
+      isInvalid = result !== undefined && E.isLeft(result)
+      return result
+    }),
+  ])
+  // If a server is still appending to the file, the passes end at different lines, and a violation in
+  // the last lines of the search would be missed. A merge need not read every line.
+  const expected = run.files.length === 1 && E.isRight(searched) ? searched.right : undefined
+  const differs = ({ lineCount }: LinesRead): boolean =>
+    expected !== undefined && lineCount !== expected.lineCount
+  const monitored =
+    outcome === undefined || E.exists(differs)(outcome)
+      ? await monitorAlone(run, options, monitor, expected?.lineCount)
+      : outcome
+  return E.tap(monitored, () => searched)
+}
+
+/** Runs the monitor and the search. Returns the monitor's findings, or the first problem. */
+export const runCheckers = async (
+  run: RunFiles,
+  options: FeedOptions,
+  checkers: Checkers,
+): Promise<MonitorOutcome> => {
+  const { monitor, remote, search } = checkers
+  if (search !== undefined && remote !== undefined)
+    return searchAlongside(run, options, search, monitor, remote)
   // The merge reads per-server files in an order of its own. The monitor gets a separate pass where
   // possible, so that its result does not depend on the search.
   const readsTwice =
@@ -103,16 +204,12 @@ export const runCheckers = async (run: RunFiles, options: FeedOptions, checkers:
     run.files.length > 1 &&
     !options.waitForMore &&
     run.files.every(({ source }) => !source.peek)
-  const first = readsTwice ? { ...checkers, search: undefined } : checkers
-  const ignored = await readRun(run, feedMonitor, (reader) => consumeLines(reader, options, first))
-  if (E.isLeft(ignored)) return ignored
-  const safety = monitor.finish()
-  const second = readsTwice
-    ? await readRun(
-        run,
-        () => options.onProgress?.(events),
-        ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
-      )
-    : ignored
-  return E.as(second, { safety, progress: tracker.result(), obstacle, headers, ...ignored.right })
+  if (!readsTwice) {
+    const consume = (reader: RunReader) => consumeLines(reader, options, checkers)
+    return finished(monitor, await readRun(run, options, consume, monitor.add))
+  }
+  const monitored = await monitorAlone(run, options, monitor)
+  if (E.isLeft(monitored)) return monitored
+  const onProgress = () => options.onProgress?.(monitored.right.lineCount)
+  return E.as(await searchAlone(run, { onProgress }, search), monitored.right)
 }

@@ -5,9 +5,10 @@
 import { setImmediate } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { checkRun, type EarlyViolation, type RunOptions } from '../../check/runs/checkRun.ts'
+import { checkRun, type RunOptions } from '../../check/runs/checkRun.ts'
 import type { PendingRun } from '../../check/runs/checkRuns.ts'
 import { createGroupSelector } from '../../check/runs/Groups.ts'
+import type { EarlyViolation } from '../../check/runs/MonitorPass.ts'
 import { mapFiles, type RunFiles } from '../../check/runs/PerServerRun.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import type { ResultSeverity } from '../../report/Severity.ts'
@@ -16,6 +17,7 @@ import type { Io, WorkerThread } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { fileSource } from '../TraceFiles.ts'
 import { createHeapGuard, outOfMemory } from './HeapGuard.ts'
+import { isWorthWorker, startMonitorWorker } from './MonitorWorker.ts'
 
 /** The time between decisions to start workers, and before the first one. */
 const GROW_INTERVAL_MS = 500
@@ -157,6 +159,8 @@ export interface RunPool {
   readonly resultOf: (index: number) => Promise<Checked>
   /** Starts workers if enough work remains. Call it regularly during a check. */
   readonly grow: () => void
+  /** Runs the monitor on a worker if there is only one run. In a suite, the other runs keep the cores busy. */
+  readonly monitor: NonNullable<RunOptions['monitorElsewhere']>
   readonly close: () => Promise<void>
 }
 
@@ -225,9 +229,21 @@ export const createRunPool = async (
       await (next >= 0 ? checkHere(next) : new Promise<void>((resolve) => (wake = resolve)))
     }
   }
+  const monitor: RunPool['monitor'] = async (run, settings) => {
+    if (runs.length > 1 || runs[0] === undefined || !(await isWorthWorker(io, run)))
+      return undefined
+    const { worker, outcome } = startMonitorWorker(io, run, settings, listener?.onViolation)
+    workers.push(worker)
+    return { outcome }
+  }
   const close = async (): Promise<void> => {
     await Promise.all(workers.map(({ terminate }) => terminate()))
   }
   const needsSteps = options.collect?.includes('recent')
-  return { resultOf: needsSteps ? withRecentSteps(io, pending, resultOf) : resultOf, grow, close }
+  return {
+    resultOf: needsSteps ? withRecentSteps(io, pending, resultOf) : resultOf,
+    grow,
+    monitor,
+    close,
+  }
 }

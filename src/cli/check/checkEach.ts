@@ -2,13 +2,13 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import type { EarlyViolation } from '../../check/runs/checkRun.ts'
 import {
   checkRuns,
   type CheckRunsOptions,
   isEmptyRun,
   type PendingRun,
 } from '../../check/runs/checkRuns.ts'
+import type { EarlyViolation } from '../../check/runs/MonitorPass.ts'
 import type { TraceSource } from '../../check/runs/TraceSources.ts'
 import type { ReportedRun } from '../../report/Check.ts'
 import { count, plural } from '../../report/Format.ts'
@@ -189,9 +189,12 @@ const checkAll = async (
   }
   try {
     const { onViolation } = listener
+    const monitorElsewhere: RunPool['monitor'] = async (run, settings) =>
+      pool?.monitor(run, settings)
+    const callbacks = { onProgress, onViolation, monitorElsewhere }
     const runs = await (trap === undefined
       ? follow(io, paths, options)
-      : runsIn(io, paths, { ...options, onProgress, onViolation, pause: trap.pause }))
+      : runsIn(io, paths, { ...options, ...callbacks, pause: trap.pause }))
     if (E.isLeft(runs)) return runs
     const invalid = options.cause && validateCauseRuns(runs.right.length)
     if (invalid) return E.left(invalid)
