@@ -4,6 +4,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { linesOf } from '../../trace/Lines.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
+import { createTranslations, type Translations } from './EtcdLogs.ts'
 import {
   combineIntoRun,
   isWholeRun,
@@ -43,13 +44,21 @@ const SHORT_PREVIEW_LINES = 16
 interface Previewed {
   readonly file: string
   readonly preview: E.Either<InputProblem, TracePreview>
+  /** Set for an etcd log. It has to be translated in full, so its first preview is a long one. */
+  readonly isTranslated?: boolean
 }
 
-const previewSource = async (source: TraceSource, maxLines: number): Promise<Previewed> => {
+const previewSource = async (
+  source: TraceSource,
+  wanted: number,
+  translations: Translations,
+): Promise<Previewed> => {
   const { file } = source
   const trace = await openSource(forPreview(source))
   if (E.isLeft(trace)) return { file, preview: trace }
-  const { header, batches, close } = trace.right
+  const { header, batches, changes, close } = trace.right
+  const isTranslated = changes !== undefined
+  const maxLines = isTranslated ? PREVIEW_LINES : wanted
   const lines: TraceLine[] = []
   const silent = new Set(header.servers)
   let problem: InputProblem | undefined
@@ -69,7 +78,10 @@ const previewSource = async (source: TraceSource, maxLines: number): Promise<Pre
   // A file whose first event is invalid must not pass for that of an idle server. The check
   // reports any later invalid line when it reaches the line.
   if (problem !== undefined && lines.length === 0) return { file, preview: E.left(problem) }
-  return { file, preview: E.right(previewOf(source, trace.right, lines.slice(0, maxLines))) }
+  const preview = previewOf(source, trace.right, lines.slice(0, maxLines))
+  if (isTranslated && source.peek === undefined)
+    translations.add(source, trace.right, preview.servers)
+  return { file, preview: E.right(preview), isTranslated }
 }
 
 const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
@@ -216,12 +228,6 @@ const detectRuns = (files: readonly Previewed[]): Grouped => {
   )
 }
 
-const previewAll = async (sources: readonly TraceSource[], maxLines: number) => {
-  const files: Previewed[] = []
-  for (const source of sources) files.push(await previewSource(source, maxLines))
-  return files
-}
-
 const SERVER_FIELD = /"server"\s*:\s*"[^"]*"/g
 /** JSON can spell a key's letters as escapes, which would hide it from `SERVER_FIELD`. */
 const ESCAPED_LETTER = /\\u00[67]/
@@ -259,20 +265,43 @@ const isPerServerSuite = async (runs: readonly NamedRun[]): Promise<boolean> => 
   return true
 }
 
+const findRuns = async (
+  sources: readonly TraceSource[],
+  { oneRun, separateRuns }: GroupingOptions,
+  translations: Translations,
+): Promise<Grouped> => {
+  const files: Previewed[] = []
+  const previewAll = async (maxLines: number): Promise<readonly Previewed[]> => {
+    for (const [k, source] of sources.entries())
+      if (files[k]?.isTranslated !== true)
+        files[k] = await previewSource(source, maxLines, translations)
+    return files
+  }
+  const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
+  if (isSeparate) return E.right(asSeparateRuns(await previewAll(0)))
+  if (oneRun) return asOneRun(await previewAll(PREVIEW_LINES))
+  // Full previews would decode most of a large suite on one thread before any check starts.
+  const likely = detectRuns(await previewAll(SHORT_PREVIEW_LINES))
+  return E.isRight(likely) && (await isPerServerSuite(likely.right))
+    ? likely
+    : detectRuns(await previewAll(PREVIEW_LINES))
+}
+
 /**
  * Groups trace files into runs. Returns a problem if all files appear to belong to one run, but are
  * inconsistent with each other, or one of the run's files is missing or unreadable.
  */
 export const groupIntoRuns = async (
   sources: readonly TraceSource[],
-  { oneRun, separateRuns }: GroupingOptions,
+  options: GroupingOptions,
 ): Promise<Grouped> => {
-  const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
-  if (isSeparate) return E.right(asSeparateRuns(await previewAll(sources, 0)))
-  if (oneRun) return asOneRun(await previewAll(sources, PREVIEW_LINES))
-  // Full previews would decode most of a large suite on one thread before any check starts.
-  const likely = detectRuns(await previewAll(sources, SHORT_PREVIEW_LINES))
-  return E.isRight(likely) && (await isPerServerSuite(likely.right))
-    ? likely
-    : detectRuns(await previewAll(sources, PREVIEW_LINES))
+  const translations = createTranslations()
+  const withTranslations = ({ name, run }: NamedRun) => ({
+    name,
+    run: E.map(translations.addTo)(run),
+  })
+  return pipe(
+    await findRuns(sources, options, translations),
+    E.map((runs) => (runs.length === 1 ? runs.map(withTranslations) : runs)),
+  )
 }

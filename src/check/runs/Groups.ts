@@ -29,8 +29,12 @@ const groupIn = (line: string): string | undefined => {
   return isObject(value) && typeof value['group'] === 'string' ? value['group'] : undefined
 }
 
+/** Is created on first use, because that takes as long as checking 25 lines. */
+let collator: Intl.Collator | undefined
+
 /** Orders `g2` before `g10`. Groups are checked in this order. */
-const byName = new Intl.Collator('en', { numeric: true }).compare
+const byName = (a: string, b: string): number =>
+  (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b)
 
 /**
  * Returns the sorted names of the Raft groups in `files`, or a problem if there are too many or a
@@ -156,7 +160,10 @@ export const createGroupSelector = (maxSize = MAX_KEPT_SIZE): SelectGroup => {
     if (pass.tornLine !== undefined) yield E.right({ lines: [], tornLine: pass.tornLine })
   }
   return (run, group) =>
-    mapFiles(run, (source) => ({ ...source, readLines: () => readGroup(run, source, group) }))
+    mapFiles(run, ({ decoded: _wholeFile, ...source }) => ({
+      ...source,
+      readLines: () => readGroup(run, source, group),
+    }))
 }
 
 /** Returns one run per Raft group, or the run itself if its lines name no groups. */

@@ -52,14 +52,15 @@ const bootstrapped = (events: readonly NumberedEvent[]): EtcdStart | undefined =
  * Returns the terms that messages show for the entries through index `last`. A server's events do
  * not show the terms in its own log.
  */
-const termsThrough = (all: readonly NumberedEvent[], last: number): ReadonlySet<number> =>
-  new Set(
-    all.flatMap(({ event: { msg } }) =>
-      (msg?.type === 'MsgApp' || msg?.type === 'MsgVote') && msg.index > 0 && msg.index <= last
-        ? [msg.logTerm]
-        : [],
-    ),
-  )
+const termsThrough = (all: readonly NumberedEvent[], last: number): ReadonlySet<number> => {
+  const terms = new Set<number>()
+  for (const { event } of all) {
+    const { msg } = event
+    if ((msg?.type === 'MsgApp' || msg?.type === 'MsgVote') && msg.index > 0 && msg.index <= last)
+      terms.add(msg.logTerm)
+  }
+  return terms
+}
 
 /**
  * Returns a server's start. An initial snapshot becomes committed entries that all have the

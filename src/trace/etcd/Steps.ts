@@ -55,7 +55,7 @@ export interface EtcdCluster {
   readonly applied: AppliedConfiguration[]
 }
 
-const ROLES = new Map([
+const ROLES: ReadonlyMap<string, 'Follower' | 'Candidate' | 'Leader'> = new Map([
   ['StateFollower', 'Follower'],
   ['StateCandidate', 'Candidate'],
   ['StateLeader', 'Leader'],
@@ -70,7 +70,7 @@ const stateOf = (
   { state, role, log, conf }: EtcdEvent,
   { concededTerm, timedOutTerm, isCatchingUp }: EtcdServer,
 ): ObservedState => {
-  const known = [...ROLES].find(([name]) => name === role)?.[1]
+  const known = ROLES.get(role)
   const [incoming, outgoing] = conf
   const configuration =
     outgoing.length === 0
