@@ -33,4 +33,6 @@ const modules = readdirSync('spec')
   .filter((name) => name.endsWith('.tla') && !NOT_PREPARSED.includes(name))
   .map((name) => parse(`spec/${name}`))
 mkdirSync('build/spec', { recursive: true })
-writeFileSync('build/spec/syntax.json', JSON.stringify(modules))
+// One character outside ASCII would make Node decode and parse the whole file more slowly.
+const escape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
+writeFileSync('build/spec/syntax.json', JSON.stringify(modules).replace(/[^ -~]/g, escape))
