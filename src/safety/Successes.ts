@@ -77,7 +77,11 @@ const refuteByReplicas = (context: ResultContext, success: ReportedSuccess, atEn
   const { findings } = monitor
   const { at } = findings
   findings.at = undefined
-  checkQuorum(monitor, claim)
+  checkQuorum(monitor, {
+    ...claim,
+    // The server's own step, whose line is still to come, may complete the write that commits the entry.
+    mayHaveActed: (server) => server === success.server || claim.mayHaveActed(server),
+  })
   findings.at = at
 }
 

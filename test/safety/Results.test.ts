@@ -168,6 +168,18 @@ test('a success on a line of its own needs a quorum by the next step, or at once
   t.is(statuses([...early, stores('s2', 1, log('1a')), commits]).success, 'checked')
 })
 
+test("a success may precede the line on which the leader's own write completes the quorum", (t) => {
+  const writing = (more: ObservedState) => leader('s1', 1, log('1a'), more)
+  const lines = [
+    ...ELECTED,
+    writing({ durableIndex: 0 }),
+    stores('s2', 1, log('1a')),
+    succeeds({ server: 's1' }, 'a'),
+    writing({ durableIndex: 1, commitIndex: 1 }),
+  ]
+  t.is(statuses(lines, { order: 'real-time' }).success, 'checked')
+})
+
 test('a majority of replicas does not justify a success for an entry from an earlier term (Figure 8)', (t) => {
   const replicated = (...entries: readonly string[]) => [
     ...ELECTED,

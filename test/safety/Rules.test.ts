@@ -60,7 +60,10 @@ const TRACES: Readonly<Record<SafetyRule, (faulty: boolean) => readonly TraceLin
   ],
   FailedCommandNotCommitted: (faulty) => [
     leader('s1', 1, [1]),
-    { ...follower('s1', 2, [faulty ? 1 : 2], { commitIndex: 1 }), results: { failed: ['x'] } },
+    {
+      ...follower('s1', 2, [faulty ? 1 : { term: 2, value: 'y' }], { commitIndex: 1 }),
+      results: { failed: ['x'] },
+    },
   ],
   TermMonotonicity: (faulty) => [
     follower('s1', 2, []),
@@ -366,6 +369,18 @@ test('a leader may change the voters before its first commit if changes take eff
   t.deepEqual(violated(lines, { ...header, membership: 'on-apply' }), [])
   t.deepEqual(violated(lines, { ...header, options: ['ConfigurationAppliedLate'] }), [])
   t.deepEqual(violated(lines, { ...header, membership: 'on-append' }), ['ChangeAfterOwnCommit'])
+})
+
+test('a change that only the older voters have committed leaves OneChangeAtATime unsettled', (t) => {
+  const log = [1, change('s1', 's3')]
+  const withVoters = (stored: string) =>
+    monitorLines([
+      { server: stored === 's2' ? 's3' : 's2' },
+      leader('s1', 1, log, { commitIndex: 1 }),
+      follower(stored, 1, log),
+      leader('s1', 1, [...log, change('s1')], { commitIndex: 2 }),
+    ]).rules.OneChangeAtATime.unknown
+  t.is(withVoters('s2'), withVoters('s3') + 1)
 })
 
 test('the old voters may commit the entry that replaces them, but no later one', (t) => {
