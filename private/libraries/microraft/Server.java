@@ -10,6 +10,8 @@ import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
+import io.microraft.exception.CannotReplicateException;
+import io.microraft.exception.NotLeaderException;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.CandidateState;
@@ -72,6 +74,8 @@ final class Server implements RaftNodeExecutor, Transport {
     private long readIndex;
     /** The IDs of the reads that have begun and been served in this step. */
     private final List<String> begun = new ArrayList<>(), served = new ArrayList<>();
+    /** The commands whose futures have completed in this step with a definite outcome. */
+    private final List<String> succeeded = new ArrayList<>(), failed = new ArrayList<>();
 
     Server(String name, List<String> servers, List<String> initialVoters, Network network) {
         this.id = new Network.Id(name);
@@ -83,7 +87,7 @@ final class Server implements RaftNodeExecutor, Transport {
 
     /** Returns the response to an event. */
     Map<String, Object> handle(Adapter.Event event) {
-        List.of(sent, begun, served).forEach(List::clear);
+        List.of(sent, begun, served, succeeded, failed).forEach(List::clear);
         var before = variables();
         if (event.crash() != null) untilCrash = event.crash();
         boolean isHandled = event.message() != null ? receive(event.message()) : act(event.action(), event.args());
@@ -95,6 +99,7 @@ final class Server implements RaftNodeExecutor, Transport {
         state.put("log", encoder.tail(1).get("entries"));
         var response = fields("state", state, "sent", sent);
         if (!begun.isEmpty() || !served.isEmpty()) response.put("reads", fields("begun", begun, "served", served));
+        if (!succeeded.isEmpty() || !failed.isEmpty()) response.put("results", fields("succeeded", succeeded, "failed", failed));
         // A node restores its state machine only when it starts.
         if (node.getStatus() != RaftNodeStatus.INITIAL)
             response.putAll(fields("digest", Integer.toHexString(machine.digest), "executed", machine.executed));
@@ -211,7 +216,7 @@ final class Server implements RaftNodeExecutor, Transport {
                 run(node::demoteToFollowerIfQuorumHeartbeatTimeoutElapsed);
             }
             case "BecomePreCandidate" -> timeOut();
-            case "ClientRequest" -> node.replicate(args.get("v"));
+            case "ClientRequest" -> replicate(args.get("v"));
             case "TakeSnapshot" -> node.takeSnapshot();
             case "AddServer" -> change(args.get("j"), ADD_OR_PROMOTE_TO_FOLLOWER);
             case "AddLearner" -> change(args.get("j"), ADD_LEARNER);
@@ -249,6 +254,16 @@ final class Server implements RaftNodeExecutor, Transport {
         step.run();
         runTasks();
         isTransferStep = false;
+    }
+
+    /** Submits a command. Only the exceptions that invite a retry are definite, unlike IndeterminateStateException. */
+    private void replicate(String command) {
+        node.replicate(command).whenComplete((result, error) -> {
+            // A node that has crashed earlier in this step tells its client nothing.
+            if (untilCrash <= 0) return;
+            if (error == null) succeeded.add(command);
+            else if (error instanceof NotLeaderException || error instanceof CannotReplicateException) failed.add(command);
+        });
     }
 
     private void change(String member, MembershipChangeMode mode) {
