@@ -7,6 +7,8 @@ import { give } from '../../src/fuzz/ForbiddenRequests.ts'
 import { createChooser, type FaultMix } from '../../src/fuzz/search/Choices.ts'
 import { commitUnnoticed, readBeforeCommit } from '../../src/fuzz/search/EarlyReads.ts'
 import type { OptionName } from '../../src/raft/Constants.ts'
+import { ServeLeaseRead } from '../../src/raft/LeaseRead.ts'
+import { termAt } from '../../src/raft/Log.ts'
 import { BeginReadRound } from '../../src/raft/ReadIndex.ts'
 import { taken } from '../../src/raft/Rule.ts'
 import type { Server } from '../../src/raft/Server.ts'
@@ -25,6 +27,11 @@ const eager = (readIndexOf: (s: Server) => number, config: Partial<CoreAdapterOp
     grain: 'step',
     reportsReads: true,
     rules: {
+      // An early round can open a lease, which does not make commitIndex current.
+      ServeLeaseRead: (constants, s, parameters) =>
+        termAt(s.log, s.commitIndex) === s.currentTerm
+          ? ServeLeaseRead(constants, s, parameters)
+          : none,
       BeginReadRound: (constants, s, parameters) => {
         const begun = BeginReadRound(constants, s, parameters)
         if (begun !== none || s.role._tag !== 'Leader') return begun
