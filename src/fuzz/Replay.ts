@@ -34,7 +34,10 @@ export interface SavedRun {
   readonly lineNumbers: readonly number[]
 }
 
-type Shortfall = Omit<ReplayGap, 'file'>
+interface Shortfall extends Omit<ReplayGap, 'file'> {
+  /** True if the run's gallery test has passed in its place. */
+  readonly isTested?: true
+}
 
 /** Returns a server whose messages are received in `lines`, but that has no line of its own. */
 const findAbsentSender = (lines: readonly TraceLine[]): string | undefined => {
@@ -76,10 +79,11 @@ const describeSkips = (saved: SavedRun, { skips }: ReplayLog): Shortfall | undef
       why: `${first.why}; the file has messages from ${absent}, but none of its steps, and a replay needs the steps of all servers in one file`,
     }
   if (isGenerated(header)) return { ...first, cause }
-  // A scenario that a user wrote has no states.
-  const advice = lines.some(({ state }) => state)
-    ? '; the replay may have missed the bug, so run fuzz without a trace to search again'
-    : ''
+  // A scenario that a user wrote has no states, and a run from the gallery has its test.
+  const advice =
+    lines.some(({ state }) => state) && originOf(header).foundIn === undefined
+      ? '; the replay may have missed the bug, so run fuzz without a trace to search again'
+      : ''
   return { line, cause, why: first.why + advice, ...(later.length > 0 && { later }) }
 }
 
@@ -180,14 +184,21 @@ const replayRun = async (
     ? replayInputs(campaign, tally, saved)
     : repeatTest(campaign, saved, test))
   if (E.isLeft(first) || first.right === undefined || findings.length > known) return first
-  const orFirst = E.map((second: Shortfall | undefined) => second && first.right)
-  if (test === undefined)
-    return foundIn !== undefined && first.right.cause === 'choices'
-      ? orFirst(await repeatTest(campaign, saved, foundIn))
-      : first
-  return violatesRule(saved, campaign.harness.policy)
-    ? orFirst(await replayInputs(campaign, tally, saved))
-    : first
+  const gap = first.right
+  if (test !== undefined && violatesRule(saved, campaign.harness.policy))
+    return pipe(
+      await replayInputs(campaign, tally, saved),
+      E.map((second) => second && gap),
+    )
+  if (test !== undefined || foundIn === undefined || gap.cause !== 'choices') return first
+  return pipe(
+    await repeatTest(campaign, saved, foundIn),
+    E.map((second): Shortfall =>
+      second === undefined
+        ? { ...gap, why: `${gap.why}; the gallery test ${foundIn} ran instead`, isTested: true }
+        : { ...gap, why: `${gap.why}; the gallery test ${foundIn} could not run: ${second.why}` },
+    ),
+  )
 }
 
 const emptyTally = (): ReplayTally => ({
@@ -215,8 +226,9 @@ const replayTrace = async (campaign: Campaign, trace: SavedRun): AdapterResult<v
   if (hasRun || shortfall === undefined) tally.traces++
   if (shortfall === undefined) tally.followed++
   else {
-    const { cause, ...gap } = shortfall
-    tally.gaps.push({ file: trace.file, ...gap, ...(isGenerated(header) && cause && { cause }) })
+    const { cause, isTested = false, ...gap } = shortfall
+    const isExcused = isTested || isGenerated(header)
+    tally.gaps.push({ file: trace.file, ...gap, ...(isExcused && cause && { cause }) })
   }
   return E.right(undefined)
 }

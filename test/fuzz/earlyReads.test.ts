@@ -69,7 +69,7 @@ const CALM: FaultMix = {
   weights: { timeout: 0, restart: 0, command: 0, snapshot: 0, change: 0, read: 0 },
 }
 
-/** Elects s2, which lags behind the last commit of s1, and reads at it before and after its own first commit. */
+/** Elects s2, which has not learned of the last commit of s1, and reads at it before and after its own first commit. */
 const readAtSuccessor = scriptOf(OPTIONS, function* (view) {
   const run = createChooser(view, 1, CALM, new Map())
   yield* elect(view, 's1', ['s1', 's2'])

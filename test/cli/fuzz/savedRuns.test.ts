@@ -81,7 +81,9 @@ test('a shrunk run whose inputs the fix makes impossible passes only by its gall
   })
   const { 'run.ndjson': saved } = savedRun(files)
   t.like(noteOf(saved), { foundIn: name })
-  t.like(await replay(basic(), saved + IMPOSSIBLE), { code: 0 })
+  const { code, stdout } = await replay(basic(), saved + IMPOSSIBLE)
+  t.is(code, 0)
+  t.regex(stdout, /run\.ndjson:\d+: (skipped|altered) .*; the gallery test \w+ ran instead\n/)
   t.like(await replay(basic(), saved.replace('foundIn', 'other') + IMPOSSIBLE), { code: 3 })
   t.like(await replay(basic(), saved.replace(name, 'ReadServedBeforeCommitInTerm') + IMPOSSIBLE), {
     code: 3,
