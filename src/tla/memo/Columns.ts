@@ -41,6 +41,18 @@ export interface ProjectionColumn extends MemoColumn {
   readonly evaluate: (value: Value) => Value
 }
 
+/**
+ * The function that gives a variable's next value. It keeps a copy of the entry that `Steps.ts` read
+ * last, because consecutive states of a breadth-first search share most of their values.
+ */
+export interface UpdateColumn extends MemoColumn {
+  /** The IDs of the value before and after the update, or -1 before the first read. */
+  lastFrom: number
+  lastTo: number
+  lastHashDelta: number
+  lastViolates: boolean
+}
+
 const createColumn = (
   cell: number,
   source: Ids,
@@ -85,7 +97,13 @@ export const createUpdate = (
   ids: Ids,
   budget: MemoBudget,
   evaluate: (value: Value) => Value,
-): MemoColumn => createColumn(cell, ids, budget, (value) => idOf(ids, evaluate(value)) + 1)
+): UpdateColumn => ({
+  lastFrom: -1,
+  lastTo: -1,
+  lastHashDelta: 0,
+  lastViolates: false,
+  ...createColumn(cell, ids, budget, (value) => idOf(ids, evaluate(value)) + 1),
+})
 
 const fill = (column: MemoColumn, id: number): number => {
   const result = column.compute(column.source.values[id] as Value)

@@ -10,12 +10,12 @@ import type { MemoBudget } from './Budget.ts'
 import { createCanonical } from './Captured.ts'
 import { createProjection, resultFor } from './Columns.ts'
 import type { Ids } from '../explore/ValueIds.ts'
-import type { MemoColumn, ProjectionColumn } from './Columns.ts'
+import type { MemoColumn, ProjectionColumn, UpdateColumn } from './Columns.ts'
 import type { Site, Sites } from './Sites.ts'
 import type { Read } from './Trie.ts'
 
 /** How a variable is assigned: by an update of its current value, to a constant, or unchanged. */
-export type VariableWrite = MemoColumn | 'constant' | 'unchanged'
+export type VariableWrite = UpdateColumn | 'constant' | 'unchanged'
 
 export interface ReadRecorder {
   /** The functions that recording code calls, keyed by name. */

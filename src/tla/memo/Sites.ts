@@ -16,7 +16,7 @@ import { idOf } from '../explore/ValueIds.ts'
 import type { MemoBudget } from './Budget.ts'
 import { createProjection, createUpdate, resultFor } from './Columns.ts'
 import type { Ids } from '../explore/ValueIds.ts'
-import type { MemoColumn, ProjectionColumn } from './Columns.ts'
+import type { MemoColumn, ProjectionColumn, UpdateColumn } from './Columns.ts'
 import type { Captures } from './ReadSet.ts'
 import { createShape } from './Shape.ts'
 
@@ -28,7 +28,7 @@ export interface Site {
   /** Evaluates the expression in a state, without memoization. */
   readonly evaluate: Evaluate
   readonly projections: ValueTrie<ProjectionColumn>
-  readonly updates: ValueTrie<MemoColumn>
+  readonly updates: ValueTrie<UpdateColumn>
   /**
    * The cached results of the expression on `x'`, where `x` is its variable. They are keyed by the
    * memoized update that computes `x'` from `x`.
@@ -95,7 +95,7 @@ export interface Sites {
     hoisted?: readonly Expr[],
   ) => Site
   projection: (site: Site, side: number, captured: readonly Value[]) => ProjectionColumn
-  update: (site: Site, captured: readonly Value[]) => MemoColumn
+  update: (site: Site, captured: readonly Value[]) => UpdateColumn
   /**
    * Returns a memoized function of a variable's current value that computes its next value with
    * `update` and then evaluates the expression `site` on the result.

@@ -5,7 +5,7 @@
  */
 import { cellHash } from '../explore/Stepper.ts'
 import { resultFor } from './Columns.ts'
-import type { MemoColumn } from './Columns.ts'
+import type { UpdateColumn } from './Columns.ts'
 import { CHECK, entryOf, HASH_DELTA, RESULT, store } from './ResultTable.ts'
 import type { Successor } from './Successors.ts'
 
@@ -17,7 +17,7 @@ const VIOLATES = 2
 type Violates = (variable: number, id: number) => boolean
 
 /** Computes all fields of the entry for value ID `old`, and returns the offset of the entry. */
-const fill = (column: MemoColumn, old: number, violates: Violates): number => {
+const fill = (column: UpdateColumn, old: number, violates: Violates): number => {
   const { cell, table, budget } = column
   const id = resultFor(column, old) - 1
   // Check the constraints first, because evaluating them may empty the table.
@@ -26,6 +26,18 @@ const fill = (column: MemoColumn, old: number, violates: Violates): number => {
   table.entries[at + HASH_DELTA] = (cellHash(cell, id) - cellHash(cell, old)) | 0
   table.entries[at + CHECK] = check
   return at
+}
+
+/** Copies the entry for value ID `old` into the column's `last` fields. */
+const read = (column: UpdateColumn, old: number, violates: Violates): void => {
+  const { table } = column
+  let at = entryOf(table, old)
+  if (table.entries[at + CHECK] === 0) at = fill(column, old, violates)
+  const { entries } = table
+  column.lastFrom = old
+  column.lastTo = (entries[at + RESULT] as number) - 1
+  column.lastHashDelta = entries[at + HASH_DELTA] as number
+  column.lastViolates = entries[at + CHECK] === VIOLATES
 }
 
 /** The maximum number of steps in a batch. */
@@ -44,7 +56,7 @@ export interface StepBatch {
   readonly actions: Int32Array
   /** For each step, the hash of the new row, or 0 if there is nothing to prefetch because of a violation. */
   readonly hashes: Int32Array
-  /** For each step, nonzero if a new value violates a constraint. */
+  /** For each step, 1 if a new value violates a constraint, and otherwise 0. */
   readonly violations: Int32Array
   /** Step k has the writes from `bounds[k]` up to `bounds[k + 1]`. */
   readonly bounds: Int32Array
@@ -76,20 +88,18 @@ export const addStep = (batch: StepBatch, successor: Successor, action: number):
   const { from, violates, stopEarly, count, cells, ids } = batch
   const { updates, constants } = successor
   let hash = batch.fromHash
-  let violation = 0
+  let isViolating = false
   let end = batch.bounds[count] as number
   for (let k = 0; k < updates.length; k++) {
-    const column = updates[k] as MemoColumn
-    const { cell, table } = column
-    const old = from[cell] as number
-    let at = entryOf(table, old)
-    if (table.entries[at + CHECK] === 0) at = fill(column, old, violates)
-    const { entries } = table
-    cells[end] = cell
-    ids[end++] = (entries[at + RESULT] as number) - 1
-    hash = (hash + (entries[at + HASH_DELTA] as number)) | 0
-    violation |= (entries[at + CHECK] as number) & VIOLATES
-    if (stopEarly && violation !== 0) break
+    const column = updates[k] as UpdateColumn
+    const old = from[column.cell] as number
+    if (column.lastFrom !== old) read(column, old, violates)
+    if (column.lastTo === old) continue
+    cells[end] = column.cell
+    ids[end++] = column.lastTo
+    hash = (hash + column.lastHashDelta) | 0
+    isViolating ||= column.lastViolates
+    if (stopEarly && isViolating) break
   }
   for (let k = 0; k < constants.length; k++) {
     const cell = successor.cells[k] as number
@@ -97,11 +107,11 @@ export const addStep = (batch: StepBatch, successor: Successor, action: number):
     cells[end] = cell
     ids[end++] = id
     hash = (hash + cellHash(cell, id) - cellHash(cell, from[cell] as number)) | 0
-    if (violation === 0 && violates(cell, id)) violation = VIOLATES
+    isViolating ||= violates(cell, id)
   }
   batch.actions[count] = action
-  batch.hashes[count] = violation === 0 ? hash : 0
-  batch.violations[count] = violation
+  batch.hashes[count] = isViolating ? 0 : hash
+  batch.violations[count] = isViolating ? 1 : 0
   batch.bounds[count + 1] = end
   batch.count++
 }

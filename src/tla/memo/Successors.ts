@@ -5,7 +5,7 @@ import { idOf } from '../explore/ValueIds.ts'
 import type { MemoBudget } from './Budget.ts'
 import { createUpdate, resultFor } from './Columns.ts'
 import type { Ids } from '../explore/ValueIds.ts'
-import type { MemoColumn } from './Columns.ts'
+import type { UpdateColumn } from './Columns.ts'
 import type { VariableWrite } from './Recorder.ts'
 import { nodeAt, createValueTrie } from './Sites.ts'
 
@@ -18,7 +18,7 @@ export interface Successor {
    * For each variable in `cells`, the memoized function from its current value to its next value.
    * Empty if `constants` holds the new value IDs instead.
    */
-  readonly updates: readonly MemoColumn[]
+  readonly updates: readonly UpdateColumn[]
   readonly constants: readonly number[]
   /** The index of the action that produced this successor, or -1 until the stepper caches it. */
   action: number
@@ -35,15 +35,15 @@ export type MakeSuccessor = (
  * update that ignores the current value.
  */
 export const createSuccessors = (ids: readonly Ids[], budget: MemoBudget): MakeSuccessor => {
-  const constants = createValueTrie<MemoColumn>()
-  const constant = (variable: number, value: Value): MemoColumn => {
+  const constants = createValueTrie<UpdateColumn>()
+  const constant = (variable: number, value: Value): UpdateColumn => {
     const node = nodeAt(constants, [variable, value])
     node.value ??= createUpdate(variable, ids[variable] as Ids, budget, () => value)
     return node.value
   }
   return (label, next, writes) => {
     const cells: number[] = []
-    const updates: MemoColumn[] = []
+    const updates: UpdateColumn[] = []
     writes.forEach((write, variable) => {
       if (write === 'unchanged') return
       cells.push(variable)

@@ -45,7 +45,7 @@ const createTlc = (base: Base) => {
   const { interner } = base
   return {
     ':>': (key: Value, image: Value, at: At): Value =>
-      functionOf(base, [[base.normal(key, at), base.normal(image, at)]]),
+      interner.fn(interner.sortedSet([base.normal(key, at)]), [base.normal(image, at)]),
     '@@': (f: Value, g: Value, at: At): Value =>
       functionOf(base, [...pairsOf(graphOf(base, f, at)), ...pairsOf(graphOf(base, g, at))]),
     Assert: (holds: Value, message: Value, at: At): boolean =>
