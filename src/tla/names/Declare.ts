@@ -224,11 +224,13 @@ const importAll = (
   const { scope, order, context } = site
   for (const [text, slot] of from.slots) {
     if (slot.local || (slot.isDeclaration && !declarations)) continue
-    const name = { ...at, text }
+    // Spreading `at` and `slot` would take a third of the time that a specification needs to load.
+    const name = { text, span: at.span }
     const entry = applyRootSetting(scope, name, slot.entry, context)
     const inside = applyModuleSetting(scope, name, slot.entry, context)
     if (inside !== undefined) scope.overrides.set(text, inside)
-    add(scope, name, { ...slot, entry, order, local })
+    const { overridable, isDeclaration } = slot
+    add(scope, name, { entry, order, local, overridable, isDeclaration })
   }
 }
 
