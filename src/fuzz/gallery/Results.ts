@@ -266,6 +266,9 @@ export const resultBugs: readonly GalleryBug[] = [
       await bootstrap(c)
       const kept = await submitTo(c, 's1', 's2')
       const lost = await submit(c, 's1')
+      // The leader's own snapshot covers neither command, so it must leave both clients waiting.
+      if (!c.does.includes('TakeSnapshot'))
+        await tryInput(c, { server: 's1', action: 'TakeSnapshot' })
       await elect(c, 's2', 's3')
       await outgrowLog(c, ['s2', 's1'], () => proposeAndReplicate(c, 's2', 's3'))
       const index = lastIndexOf(c, 's2')

@@ -11,7 +11,7 @@ import type { CoreAdapterOptions } from '../coreAdapter.ts'
 import { coreSubject } from './coreSubject.ts'
 
 /** Returns a subject with a design, and with any fault on top of it. */
-export type CoreDesign = (fault?: FaultyCore) => GallerySubject
+type CoreDesign = (fault?: FaultyCore) => GallerySubject
 
 const design =
   (core: Partial<CoreAdapterOptions>, ...options: readonly OptionName[]): CoreDesign =>

@@ -48,6 +48,14 @@ const OTHER_MISTAKES: readonly (readonly [string, string, ClientAnswer])[] = [
     'SnapshotDecidesWaitingCommand',
     answerIf('succeeded', ({ entry }) => entry === 'compacted'),
   ],
+  [
+    'fails its waiting commands when it compacts its own log',
+    'SnapshotDecidesWaitingCommand',
+    answerIf(
+      'failed',
+      ({ state }) => state.role === 'Leader' && (state.snapshot?.lastIncludedIndex ?? 0) > 0,
+    ),
+  ],
 ]
 
 for (const [mistake, bug, answer] of OTHER_MISTAKES)
