@@ -62,7 +62,7 @@ const monitorFor = (run: RunFiles, { isGrowing, logged }: MonitorSettings) => {
 }
 
 /** The number of lines after which the monitor is asked for violations. A shorter run gets only its report. */
-const VIOLATION_INTERVAL = 2000
+export const VIOLATION_INTERVAL = 2000
 
 /** Creates a pass. It calls `onViolation` at most once, if a long run violates a rule that is not waived. */
 export const createMonitorPass = (

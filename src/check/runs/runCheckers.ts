@@ -1,10 +1,11 @@
 /** Reads the files of a run, and feeds their lines to the monitor and the search, in one pass or in two. */
 import * as E from 'fp-ts/lib/Either.js'
-import type {
-  EarlyViolation,
-  MonitorFindings,
-  MonitorPass,
-  MonitorSettings,
+import {
+  type EarlyViolation,
+  type MonitorFindings,
+  type MonitorPass,
+  type MonitorSettings,
+  VIOLATION_INTERVAL,
 } from './MonitorPass.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import { openRun, readInBatches, readInStep, type RunReader } from './RunReader.ts'
@@ -169,13 +170,16 @@ const searchAlongside = async (
   remote: RemoteMonitor,
 ): Promise<MonitorOutcome> => {
   let isInvalid = false
-  const [searched, outcome] = await Promise.all([
-    searchAlone(run, options, search, () => isInvalid),
-    remote.outcome.then((result) => {
-      isInvalid = result !== undefined && E.isLeft(result)
-      return result
-    }),
-  ])
+  void remote.outcome.then((result) => (isInvalid = result !== undefined && E.isLeft(result)))
+  let lines = 0
+  const onProgress = (count: number): void => {
+    lines = count
+    options.onProgress?.(count)
+  }
+  const searched = await searchAlone(run, { ...options, onProgress }, search, () => isInvalid)
+  // The monitor would stop at the same line, before it could report anything.
+  if (E.isLeft(searched) && run.files.length === 1 && lines < VIOLATION_INTERVAL) return searched
+  const outcome = await remote.outcome
   // If a server is still appending to the file, the passes end at different lines, and a violation in
   // the last lines of the search would be missed. A merge need not read every line.
   const expected = run.files.length === 1 && E.isRight(searched) ? searched.right : undefined

@@ -129,6 +129,19 @@ test('an error on the main thread terminates the worker', (t) =>
     t.regex(stderr, /memory/)
   }))
 
+test('an invalid line near the start is reported without waiting for the worker', (t) =>
+  withFiles(oneFile(traceOf([{ server: 's9' }, ...PASSING])), async (paths) => {
+    const startWorker: Io['startWorker'] = () => ({
+      exited: new Promise(() => undefined),
+      terminate: () => Promise.resolve(t.pass()),
+    })
+    t.plan(2)
+    t.deepEqual(
+      await runWith(['check', ...paths], { startWorker }),
+      await runWith(['check', ...paths]),
+    )
+  }))
+
 const SERIAL: readonly (readonly [string, () => Files, ...flags: string[]])[] = [
   ['a shorter run', () => oneFile(traceOf(PASSING.slice(0, 1500)))],
   ['a suite', () => ({ a: traceOf(PASSING), b: traceOf(RUNS.benign) }), '--separate-runs'],
