@@ -23,7 +23,7 @@ ${constantsSection({ servers: [] })}
 
 /**
  * The model used for trace validation. It checks one server's action at a time, so it overrides the
- * operators for the network, leases, the state machine and conflict hints (see `spec/CheckedRaft.tla`).
+ * operators for the network, leases, the state machine and two slow searches (see `spec/CheckedRaft.tla`).
  */
 export const checkedRaft: RaftModel = {
   root: 'CheckedRaft',
@@ -34,6 +34,7 @@ export const checkedRaft: RaftModel = {
   LeaseMayDependOn <- NoLeaseAssumption
   Execute <- SkipExecution
   BackOff <- BackOffBySearch
+  CommonPrefixLength <- CommonPrefixBySearch
 `,
 }
 

@@ -1,4 +1,4 @@
-/** Tests the checker's replacement for BackOff. */
+/** Tests the checker's replacements for BackOff and CommonPrefixLength. */
 import test from 'ava'
 import { createPut } from '../../src/check/observed/ServerView.ts'
 import { checkedRaft, compileRaftSpec, fullRaft } from '../../src/check/RaftModel.ts'
@@ -54,4 +54,19 @@ test('a conflict hint makes the checker read only a few entries', async (t) => {
   const log = upTo(1022).map((k) => (hasTerm(k + 1) ? 1 : undefined))
   t.is((await leaderIn(checkedRaft))(log, 0)(1, 1, 2000), 1024)
   t.regex(checkedRaft.configuration, /BackOff <- BackOffBySearch/)
+})
+
+test('CommonPrefixBySearch equals CommonPrefixLength for all sequences of up to five bits', async (t) => {
+  const cluster = { servers: ['s1'] }
+  const [full, checked] = [
+    compileRaftSpec(await raftSpecification(fullRaft), cluster),
+    compileRaftSpec(await raftSpecification(checkedRaft), cluster),
+  ]
+  const sequences = upTo(62).map((k) => Array.from((k + 1).toString(2).slice(1), Number))
+  const lengthsIn = (spec: typeof full, name: string) =>
+    sequences.map((a) =>
+      sequences.map((b) => spec.evaluate(name, [a, b].map(spec.interner.sequence))),
+    )
+  t.deepEqual(lengthsIn(checked, 'CommonPrefixBySearch'), lengthsIn(full, 'CommonPrefixLength'))
+  t.regex(checkedRaft.configuration, /CommonPrefixLength <- CommonPrefixBySearch/)
 })

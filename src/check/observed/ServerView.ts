@@ -3,15 +3,10 @@
  * of every variable except `messages`, keyed by variable name.
  */
 import { serverNames, serverValues, type ServerValues } from '../../mapping/Projection.ts'
-import {
-  commonLength,
-  type FunctionValue,
-  items,
-  type SequenceValue,
-  type SetValue,
-} from '../../tla/Embedding.ts'
+import { type FunctionValue, type SequenceValue, type SetValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, Specification, State, Value } from '../../tla/Tla.ts'
 import type { Variables } from '../../trace/Variables.ts'
+import { durableLengthAt } from './PendingWrites.ts'
 import { numberAt, termAt, textOf } from './Records.ts'
 
 /** The TLA+ value type, according to TypeOK, of a variable that has type `A` in the Raft core. */
@@ -49,10 +44,7 @@ export const lastIndex = (view: ServerView): number => lastIncluded(view) + view
  */
 export const durableIndex = (view: ServerView): number =>
   lastIncluded(view) +
-  items(view.stored).reduce<number>(
-    (least, written) => Math.min(least, commonLength(written as SequenceValue, view.log)),
-    view.log.length,
-  )
+  (view.stored.length === 0 ? view.log.length : durableLengthAt(view.stored, 1))
 
 /** Returns the projection of a specification state onto one server. */
 export type ViewOf = (state: State, server: Value) => ServerView

@@ -2,7 +2,7 @@
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedArguments } from '../../trace/RaftTrace.ts'
-import { observedCommands } from '../observed/Commands.ts'
+import { commandOf, entriesAt, observedRanges, unindexedEntries } from '../observed/Commands.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 import type { LineSearch } from './CheckContext.ts'
@@ -12,21 +12,30 @@ import { attempt } from './Take.ts'
 type PossibleValues = (search: LineSearch, node: SearchNode) => Iterable<Value>
 
 /**
- * Returns the commands that the server could have accepted, based on the line's arguments, log
- * and sent entries. A command logged without an index may belong to an earlier entry, so the result
+ * Returns a function that gives the commands that the server could have accepted at an index, based on the
+ * line's log and sent entries. A command logged without an index may belong to an earlier entry, so the result
  * includes the unknown-command placeholder unless the new entry's command is certain.
  */
-const possibleCommands: PossibleValues = ({ context, line, commandSource }, { view }) => {
+export const commandsByIndex = ({ context, commandSource }: LineSearch, { view }: SearchNode) => {
   const { command, unknownCommand } = context.vocabulary
-  if (line.args?.v !== undefined) return [command(line.args.v)]
-  const index = lastIndex(view) + 1
-  const observed = observedCommands(commandSource, lastIncluded(view))
-  const here = observed.find(
-    (one) => one.index === index && (one.term ?? view.currentTerm) === view.currentTerm,
-  )
-  if (here !== undefined) return [command(here.value)]
-  const unindexed = observed.filter((one) => one.index === undefined).map(({ value }) => value)
-  return [...[...new Set(unindexed)].map(command), unknownCommand(view.currentTerm, index)]
+  const { currentTerm } = view
+  const ranges = observedRanges(commandSource, lastIncluded(view))
+  return (index: number): readonly Value[] => {
+    for (const entry of entriesAt(ranges, index)) {
+      const value = commandOf(entry)
+      if (value !== undefined && (entry.term ?? currentTerm) === currentTerm)
+        return [command(value)]
+    }
+    const unindexed = unindexedEntries(ranges).flatMap((entry) => commandOf(entry) ?? [])
+    return [...[...new Set(unindexed)].map(command), unknownCommand(currentTerm, index)]
+  }
+}
+
+const possibleCommands: PossibleValues = (search, node) => {
+  const logged = search.line.args?.v
+  return logged === undefined
+    ? commandsByIndex(search, node)(lastIndex(node.view) + 1)
+    : [search.context.vocabulary.command(logged)]
 }
 
 /** Yields every nonempty set of servers. A generator, because there are exponentially many. */

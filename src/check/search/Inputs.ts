@@ -2,22 +2,20 @@
  * Applies a line's input: the action that the line names or, if it names no action, every possible
  * input.
  */
-import { observedLastIndex } from '../observed/Observation.ts'
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Constants.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import { isSend } from '../../trace/RaftTrace.ts'
 import { type InputName, isPossible } from '../../mapping/Correspondence.ts'
+import { applyEntries, takeSnapshot } from './AppliedEntries.ts'
+import { clientRequest, lastIndexAfter, sessionRequest } from './ClientRequests.ts'
 import { attemptWithArguments } from './Arguments.ts'
 import {
   advanceCommitIndex,
-  applyEntries,
   chain,
   commitEachIndex,
   isLeader,
-  isListedTwice,
   sendsBy,
-  takeSnapshot,
   type SearchMove,
 } from './Moves.ts'
 import { coversUnwrittenCommits } from '../principles/Handlers.ts'
@@ -27,59 +25,7 @@ import { INPUTS, inputTraits } from './InputTraits.ts'
 import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { attempt, receive } from './Take.ts'
-import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
-import { observedSessionRequests, type ObservedSessionRequest } from '../observed/Commands.ts'
-
-const oneRequest: SearchMove = (search, node) => attemptWithArguments(search, node, 'ClientRequest')
-
-/** Returns the last log index after the line, or undefined if the line does not reveal it. */
-const lastIndexAfter = ({ line }: LineSearch, { view }: SearchNode): number | undefined =>
-  observedLastIndex(line.state, lastIncluded(view))
-
-/**
- * Takes ClientRequest until the log reaches its logged length, and at least once. Many
- * implementations append a batch of commands in one step. A line that lists the action several times lists each command.
- */
-const clientRequest: SearchMove = (search, node) => {
-  const missing = (lastIndexAfter(search, node) ?? 0) - lastIndex(node.view)
-  const isBatch =
-    search.line.args?.v === undefined &&
-    !isListedTwice(search, 'ClientRequest') &&
-    missing <= search.budget.left
-  let reached = oneRequest(search, node)
-  for (let n = 1; isBatch && n < missing && reached.length > 0; n++)
-    reached = chain(reached, (next) => oneRequest(search, next))
-  return reached
-}
-
-/**
- * Returns the session requests that are consistent with the line. They come from its arguments if
- * those are complete, and otherwise from its fully logged entries.
- */
-const possibleSessionRequests = ({
-  line,
-  commandSource,
-}: LineSearch): readonly ObservedSessionRequest[] => {
-  const { c, n, v } = line.args ?? {}
-  if (c !== undefined && n !== undefined && v !== undefined)
-    return [{ clientId: c, sequenceNum: n, value: v }]
-  return observedSessionRequests(commandSource).filter(
-    ({ clientId, sequenceNum, value }) =>
-      (c ?? clientId) === clientId && (n ?? sequenceNum) === sequenceNum && (v ?? value) === value,
-  )
-}
-
-const sessionRequest: SearchMove = (search, node) =>
-  chain(possibleSessionRequests(search), ({ clientId, sequenceNum, value }) =>
-    attempt(
-      search,
-      node,
-      'SessionRequest',
-      clientId,
-      sequenceNum,
-      search.context.vocabulary.command(value),
-    ),
-  )
+import { lastIndex } from '../observed/ServerView.ts'
 
 /**
  * Serves a read, first applying any entries that the read needs, because ApplyEntry may not have

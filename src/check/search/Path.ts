@@ -185,11 +185,10 @@ export const mergeEquivalent = (nodes: readonly SearchNode[]): readonly SearchNo
     )
     const known = kept[at]
     if (known === undefined) kept.push(node)
-    else
-      kept[at] = {
-        ...known,
-        sent: [...known.sent, ...node.sent.filter((m) => !known.sent.includes(m))],
-      }
+    else {
+      const sent = new Set(known.sent)
+      kept[at] = { ...known, sent: [...known.sent, ...node.sent.filter((m) => !sent.has(m))] }
+    }
   }
   return kept
 }

@@ -1,7 +1,28 @@
-/** Groups specification states that are equal except for a given set of variables. */
-import type { FunctionValue } from '../../tla/Embedding.ts'
-import type { Specification, State } from '../../tla/Tla.ts'
+/** Finds specification states that are equal, or equal except for a given set of variables. */
+import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
+import type { Specification, State, Value } from '../../tla/Tla.ts'
 import type { ServerVariable } from '../../mapping/Projection.ts'
+
+const mix = (hash: number, value: Value): number =>
+  (Math.imul(hash, 31) + (value as FunctionValue).hash) | 0
+
+export interface StateSet {
+  /** Adds a state. Returns false if an equal state is already in the set. */
+  readonly add: (state: State) => boolean
+}
+
+export const createStateSet = (): StateSet => {
+  const byHash = new Map<number, State>()
+  return {
+    add: (state) => {
+      let key = state.reduce(mix, 0)
+      for (let known = byHash.get(key); known !== undefined; known = byHash.get(++key))
+        if (sameState(known, state)) return false
+      byHash.set(key, state)
+      return true
+    },
+  }
+}
 
 /** Groups the items whose states differ only in the ignored variables, preserving their order. */
 export type GroupStates = <A extends { readonly state: State }>(all: readonly A[]) => readonly A[][]
@@ -14,7 +35,7 @@ export const groupIgnoring = (
     ignored.some((one) => one === name) ? [] : [k],
   )
   const hashOf = (state: State): number =>
-    compared.reduce((hash, k) => (Math.imul(hash, 31) + (state[k] as FunctionValue).hash) | 0, 0)
+    compared.reduce((hash, k) => mix(hash, state[k] as Value), 0)
   const differ = (a: State, b: State | undefined): boolean =>
     b !== undefined && compared.some((k) => a[k] !== b[k])
   return (all) => {

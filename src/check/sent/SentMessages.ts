@@ -185,6 +185,10 @@ const withAnyIndex = (row: Int32Array): Int32Array => {
   return row
 }
 
+/** Narrows the range `low..high` to its logged value, if there is one. */
+const narrowed = (low: number, high: number, logged: number | undefined) =>
+  [Math.max(low, logged ?? low), Math.min(high, logged ?? high)] as const
+
 /**
  * Manages wildcard rows, each of which represents many possible unlogged AppendEntries requests.
  */
@@ -227,23 +231,26 @@ const createWildcards = (
   const everyRow = (
     row: Int32Array,
     filter: RowFilter,
+    observed: ObservedMessage,
     visit: (row: Int32Array) => boolean,
   ): boolean => {
     const head = row[0] as number
     if ((head & anyEntriesFlag) === 0) return visit(row)
     const expand = (one: Int32Array): boolean =>
-      !filter(one, one, Infinity) || everyRow(one, filter, visit)
+      !filter(one, one, Infinity) || everyRow(one, filter, observed, visit)
     const heartbeat = decodeRow(row)
     const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat)) as SequenceValue
     const last = lastCovered(heartbeat, log.length)
     if ((head & anyIndexFlag) === 0) {
       const maxEntries = last - (row[prevLogIndexSlot] as number)
       const plain = row.with(0, head & ~anyEntriesFlag)
-      for (let n = 0; n <= maxEntries; n++) if (!expand(plain.with(entriesSlot, n))) return false
+      const [least, most] = narrowed(0, maxEntries, observed.entries?.length)
+      for (let n = least; n <= most; n++) if (!expand(plain.with(entriesSlot, n))) return false
       return true
     }
     const first = mustGet(earliest, rows.numberOf(row)) + 1
-    for (let before = first; before <= last; before++) {
+    const [lowest, highest] = narrowed(first, last, observed.prevLogIndex)
+    for (let before = lowest; before <= highest; before++) {
       const following = row.with(0, head & ~anyIndexFlag).with(prevLogIndexSlot, before)
       following[prevLogTermSlot] = termAt(log, before)
       if (!expand(following)) return false
@@ -339,7 +346,7 @@ export const createSentMessages = (
         filter,
         (row) =>
           wildcards.isRepeated(row) ||
-          wildcards.everyRow(row, filter, (one) => visit(wildcards.decodeRow(one))),
+          wildcards.everyRow(row, filter, observed, (one) => visit(wildcards.decodeRow(one))),
       )
     },
     numberOf: (message) => {

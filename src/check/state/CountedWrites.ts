@@ -5,7 +5,8 @@
  */
 import type { State } from '../../tla/Tla.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import { durableIndex, peerIndex } from '../observed/ServerView.ts'
+import { durableLengthAt, firstPosition, storedFrom } from '../observed/PendingWrites.ts'
+import { lastIncluded, peerIndex } from '../observed/ServerView.ts'
 import type { CheckContext } from '../search/CheckContext.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
@@ -44,11 +45,16 @@ export const completeCountedWrites = (checkerState: CheckerState, line: TraceLin
   const showsDisk = line.state?.durableIndex !== undefined || namesOf(line).includes('Restart')
   if (!context.options.AsynchronousStorage || !showsDisk) return
   const i = context.vocabulary.server(line.server)
+  const { interner } = context.vocabulary
   const complete = (state: State): State => {
     const view = context.viewOf(state, i)
-    const isBehind = durableIndex(view) < (context.terms.get(i, view.currentTerm)?.counted ?? 0)
-    const next = isBehind ? context.run('CompleteWrite', [i], state) : undefined
-    return next === undefined ? state : complete(next.state)
+    const { stored } = view
+    const counted = context.terms.get(i, view.currentTerm)?.counted ?? 0
+    const isDurable = (at: number) => lastIncluded(view) + durableLengthAt(stored, at) >= counted
+    const position = firstPosition(1, stored.length, isDurable)
+    return position > 1
+      ? context.put(state, i, { stored: storedFrom(interner, stored, position) })
+      : state
   }
   const before = statesOf(checkerState, line.server)
   const after = before.map(complete)

@@ -6,8 +6,7 @@ import { searchLostLines, searchPendingWrites } from '../search/LostLines.ts'
 import { type LineSearchResult, searchLine } from '../search/Search.ts'
 import { type CheckerState, mayFollowLostLines, statesOf } from './CheckerState.ts'
 
-/** Searches for paths that match a line, starting from the server's possible states. */
-export const search = (
+const searchOnce = (
   checkerState: CheckerState,
   line: TraceLine,
   tolerates: Tolerance,
@@ -30,4 +29,23 @@ export const search = (
   if (found.nodes.length > 0 || tolerates === 'nothing') return found
   if (namesOf(line)[0] !== 'Restart') return found
   return searchPendingWrites(context, states, line, options)
+}
+
+/**
+ * Searches for paths that match a line, starting from the server's possible states. A small batch can exceed the
+ * limits too, if the line names no action, so the search then skips ahead in batches of every size.
+ */
+export const search: typeof searchOnce = (checkerState, line, tolerates) => {
+  const { context, limits, lookaheadCache } = checkerState
+  const found = searchOnce(checkerState, line, tolerates)
+  const isDecided =
+    (!found.limitReached && found.nodes.length <= limits.states) ||
+    (tolerates === 'suspicious' && found.nodes.length > 0)
+  if (isDecided || context.skipsInSmallBatches) return found
+  context.undo.assign(context, 'skipsInSmallBatches', true)
+  if (tolerates === 'nothing') lookaheadCache.delete(line)
+  const retried = searchOnce(checkerState, line, tolerates)
+  // Deviations are rare, so they are no reason to shorten the reports on later lines.
+  if (tolerates !== 'nothing') context.undo.assign(context, 'skipsInSmallBatches', false)
+  return retried
 }

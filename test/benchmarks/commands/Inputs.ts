@@ -3,6 +3,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { runOrThrow } from '../../../scripts/running/Process.ts'
+import { batchText, batchTrace, GROUP_COMMIT } from '../../check/batches/BatchShapes.ts'
 import { CLI } from './Measure.ts'
 
 /** Where and how large to make the input of one measurement. */
@@ -47,6 +48,14 @@ export const traceEndingWith = async (bench: Bench, line: object): Promise<strin
 export const generatedTrace = async (bench: Bench): Promise<string> => {
   const file = join(bench.directory, 'generated.ndjson')
   await write(bench, 'generate', `--steps=${bench.size}`, `--seed=${bench.seed}`, '-o', file)
+  return file
+}
+
+/** Writes a run that appends, commits and applies `size` commands in one step each. A faulty one commits too many. */
+export const groupCommitTrace = ({ directory, size }: Bench, isFaulty: boolean): string => {
+  const file = join(directory, 'batch.ndjson')
+  const run = { shape: GROUP_COMMIT, size, options: [], omitted: [], isFaulty }
+  writeFileSync(file, batchText(batchTrace(run)))
   return file
 }
 

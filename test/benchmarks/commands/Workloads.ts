@@ -7,6 +7,7 @@ import {
   channelModel,
   etcdLog,
   generatedTrace,
+  groupCommitTrace,
   simulatedTrace,
   suite,
   traceEndingWith,
@@ -79,6 +80,12 @@ const checkWorkloads: readonly Workload[] = [
     prepare: async (bench) => command('check', '--safety-only', await simulatedTrace(bench)),
   },
   { name: 'check, etcd log', size: LINES, prepare: (bench) => command('check', etcdLog(bench)) },
+  ...[false, true].map((isFaulty): Workload => ({
+    name: isFaulty ? 'check, batch, failing' : 'check, batch',
+    size: [500, 'commands per step'],
+    code: Number(isFaulty),
+    prepare: (bench) => command('check', groupCommitTrace(bench, isFaulty)),
+  })),
   {
     name: 'check, suite',
     size: [30, 'runs'],

@@ -1,0 +1,148 @@
+/** The moves that apply committed entries, and that take a snapshot of them. */
+import { type FunctionValue, prefix } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import { namesOf } from '../../trace/RaftTrace.ts'
+import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
+import { everyIndex, indexesToTry, isLargeBatch } from './Batches.ts'
+import type { LineSearch } from './CheckContext.ts'
+import { nextUnappliedChange } from './MembershipChanges.ts'
+import { chain, commitEachIndex, isLeader, isListedTwice, type SearchMove } from './Moves.ts'
+import type { SearchNode } from './Path.ts'
+import { attempt } from './Take.ts'
+
+const applyOne: SearchMove = (search, node) =>
+  node.view.lastApplied < node.view.commitIndex ? attempt(search, node, 'ApplyEntry') : []
+
+/** Applies one entry, or in a large batch all entries through the next notable one. */
+export const applyNext: SearchMove = (search, node) => {
+  const { lastApplied, commitIndex } = node.view
+  const [goal = 0] = indexesToTry(search, node, lastApplied + 1, commitIndex)
+  return chain(applyOne(search, node), (first) => applyUpTo(search, first, goal))
+}
+
+/**
+ * Applies entries through the logged lastApplied, or through commitIndex if lastApplied is not
+ * logged. Applies at least one entry, and returns no nodes if ApplyEntry is not enabled. If the
+ * line lists ApplyEntry more than once, returns a node for every possible lastApplied.
+ */
+export const applyEntries: SearchMove = (search, start) => {
+  const goal = search.line.state?.lastApplied ?? start.view.commitIndex
+  const [first] = attempt(search, start, 'ApplyEntry')
+  if (first === undefined) return []
+  if (isListedTwice(search, 'ApplyEntry')) {
+    const reached = [first]
+    for (const node of reached) reached.push(...applyNext(search, node))
+    return reached
+  }
+  return applyUpTo(search, first, goal)
+}
+
+/** Returns the state machine after the committed entries through `index`, without charging the budget. */
+const machineAt = (
+  { context, i, machines }: LineSearch,
+  node: SearchNode,
+  index: number,
+): Value => {
+  const { machine, lastApplied, log } = node.view
+  const covered = lastIncluded(node.view)
+  const ids = [machine as FunctionValue, prefix(log, index - covered)].map(({ id }) => id)
+  const key = [...ids, covered, lastApplied].join()
+  const known = machines.get(key)
+  if (known !== undefined) return known
+  let { state } = node
+  for (let k = lastApplied; k < index; k++)
+    state = context.run('ApplyEntry', [i], state)?.state ?? state
+  const after = context.viewOf(state, i).machine
+  machines.set(key, after)
+  return after
+}
+
+/**
+ * Applies the remaining entries through index `goal`, from a node that has just applied an entry.
+ *
+ * A restarted server reapplies its entire log, so only the last ApplyEntry is evaluated. This is
+ * sound because the action is enabled whenever lastApplied < commitIndex, and the checker does not
+ * execute commands. With ClientSessions, each entry can update the session table, so all are
+ * evaluated.
+ */
+const applyUpTo = (search: LineSearch, first: SearchNode, goal: number): readonly SearchNode[] => {
+  if (goal <= first.view.lastApplied) return [first]
+  if (!search.context.options.ClientSessions)
+    return attempt(search, search.context.assign(first, { lastApplied: goal - 1 }), 'ApplyEntry')
+  if (isLargeBatch(search, goal - first.view.lastApplied)) {
+    const lastApplied = Math.min(goal - 1, first.view.commitIndex)
+    const machine = machineAt(search, first, lastApplied)
+    return attempt(search, search.context.assign(first, { lastApplied, machine }), 'ApplyEntry')
+  }
+  let reached: readonly SearchNode[] = [first]
+  for (let index = first.view.lastApplied; index < goal && reached.length > 0; index++)
+    reached = chain(reached, (node) => attempt(search, node, 'ApplyEntry'))
+  return reached
+}
+
+/**
+ * Returns the possible last indexes of a new snapshot: the logged one, or else every index that the
+ * server could have applied. A leader may have committed more entries than it has logged.
+ */
+const snapshotEnds = (search: LineSearch, node: SearchNode): readonly number[] => {
+  const { line } = search
+  const { view } = node
+  const logged = line.state?.snapshot?.lastIncludedIndex
+  if (logged !== undefined) return [logged]
+  const first = Math.max(view.lastApplied, lastIncluded(view) + 1)
+  const last = isLeader(node) ? lastIndex(view) : view.commitIndex
+  if (!isLargeBatch(search, last + 1 - first)) return everyIndex(first, last)
+  const { lastApplied, commitIndex = last } = line.state ?? {}
+  const highest = Math.min(last, lastApplied ?? commitIndex)
+  // A mere guess at every index would leave a possible state for each entry.
+  return namesOf(line).length === 0
+    ? indexesToTry(search, node, first, highest)
+    : everyIndex(first, Math.max(first, highest))
+}
+
+/**
+ * Applies entries through the next committed configuration entry, without returning a node for each
+ * entry in between. Returns no nodes if there is no such configuration entry.
+ */
+export const applyNextChange: SearchMove = (search, node) => {
+  const index = nextUnappliedChange(node.view)
+  return index === undefined
+    ? []
+    : chain(applyOne(search, node), (first) => applyUpTo(search, first, index))
+}
+
+/**
+ * Applies one or more entries for a line that lists ApplyEntry. With ConfigurationAppliedLate and
+ * no logged lastApplied, the result includes a node for each configuration entry along the way.
+ *
+ * @param isRepeated true if the next listed action is ApplyEntry too, and can apply the rest of a batch
+ */
+export const applyListedEntries = (
+  search: LineSearch,
+  start: SearchNode,
+  isRepeated: boolean,
+): readonly SearchNode[] => {
+  if (isRepeated && isLargeBatch(search, search.line.actions?.length ?? 0))
+    return attempt(search, start, 'ApplyEntry')
+  const isLogged = search.line.state?.lastApplied !== undefined
+  if (isLogged || !search.context.options.ConfigurationAppliedLate)
+    return applyEntries(search, start)
+  const reached = [...applyOne(search, start)]
+  for (const node of reached) reached.push(...applyNextChange(search, node))
+  return reached
+}
+
+/** Takes a snapshot, after committing and applying the entries that it must cover (§7). */
+export const takeSnapshot: SearchMove = (search, start) =>
+  chain(snapshotEnds(search, start), (end) => {
+    const committed =
+      end > start.view.commitIndex && isLeader(start)
+        ? commitEachIndex(search, start).filter(({ view }) => view.commitIndex >= end)
+        : [start]
+    return chain(committed, (node) => {
+      const applied = end > node.view.lastApplied ? applyOne(search, node) : [node]
+      return chain(applied, (first) =>
+        chain(applyUpTo(search, first, end), (ready) => attempt(search, ready, 'TakeSnapshot')),
+      )
+    })
+  })

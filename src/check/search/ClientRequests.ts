@@ -1,0 +1,116 @@
+/** The moves that append the commands of clients to a leader's log. */
+import {
+  commandOf,
+  entriesAt,
+  observedRanges,
+  type ObservedSessionRequest,
+  observedSessionRequests,
+  sessionRequestsIn,
+  unindexedEntries,
+} from '../observed/Commands.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
+import { attemptWithArguments, commandsByIndex } from './Arguments.ts'
+import { isLargeBatch } from './Batches.ts'
+import type { LineSearch } from './CheckContext.ts'
+import { chain, isListedTwice, type SearchMove } from './Moves.ts'
+import type { SearchNode } from './Path.ts'
+import { attempt } from './Take.ts'
+
+/** Returns the last log index after the line, or undefined if the line does not reveal it. */
+export const lastIndexAfter = ({ line }: LineSearch, { view }: SearchNode): number | undefined =>
+  observedLastIndex(line.state, lastIncluded(view))
+
+const rangesOf = ({ commandSource }: LineSearch, { view }: SearchNode) =>
+  observedRanges(commandSource, lastIncluded(view))
+
+/**
+ * Appends commands before index `last` to the log of a node that has just taken ClientRequest, without evaluating
+ * the action again. This is sound because the action does not disable itself. Stops where the search has a choice:
+ * at an uncertain command, or at another kind of entry, which a principle may append.
+ */
+const skipCommands = (search: LineSearch, node: SearchNode, last: number): SearchNode => {
+  const { context, tolerates } = search
+  const { interner, entry } = context.vocabulary
+  const commandsAt = commandsByIndex(search, node)
+  const ranges = rangesOf(search, node)
+  const isOtherKind = (index: number): boolean =>
+    entriesAt(ranges, index).some(
+      (shown) => commandOf(shown) === undefined && Object.keys(shown).some((key) => key !== 'term'),
+    )
+  let { log, stored } = node.view
+  for (let index = lastIndex(node.view) + 1; index < last; index++) {
+    const [command, another] = commandsAt(index)
+    if (command === undefined || another !== undefined) break
+    if (tolerates !== 'nothing' && isOtherKind(index)) break
+    log = interner.append(log, entry(node.view.currentTerm, command))
+    if (context.options.AsynchronousStorage) stored = interner.append(stored, log)
+  }
+  return context.assign(node, { log, stored })
+}
+
+const oneRequest: SearchMove = (search, node) => attemptWithArguments(search, node, 'ClientRequest')
+
+/** Returns true if the line's log may have grown by one batch. A huge index alone is more likely to be wrong. */
+const mayBeBatch = (search: LineSearch, node: SearchNode, size: number): boolean =>
+  search.line.args?.v === undefined &&
+  !isListedTwice(search, 'ClientRequest') &&
+  (size <= search.budget.left ||
+    rangesOf(search, node).some(({ entries }) => size <= entries.length))
+
+/**
+ * Takes ClientRequest until the log reaches its logged length, and at least once. Many
+ * implementations append a batch of commands in one step. A line that lists the action several times lists each command.
+ */
+export const clientRequest: SearchMove = (search, start) => {
+  const size = (lastIndexAfter(search, start) ?? 0) - lastIndex(start.view)
+  if (size < 2 || !mayBeBatch(search, start, size)) return oneRequest(search, start)
+  const last = lastIndex(start.view) + size
+  // A principle may append an entry during a leadership transfer, when ClientRequest is disabled.
+  const skips =
+    isLargeBatch(search, size) && start.view.transferTarget === search.context.vocabulary.nil
+  let reached = oneRequest(search, start)
+  while (reached.some(({ view }) => lastIndex(view) < last))
+    reached = chain(reached, (node) => {
+      if (lastIndex(node.view) >= last) return [node]
+      return oneRequest(search, skips ? skipCommands(search, node, last) : node)
+    })
+  return reached
+}
+
+/**
+ * Returns the session requests that are consistent with the line. They come from its arguments if
+ * those are complete, and otherwise from its fully logged entries. In a large batch, the index selects the entry.
+ */
+const possibleSessionRequests = (
+  search: LineSearch,
+  node: SearchNode,
+): readonly ObservedSessionRequest[] => {
+  const { c, n, v } = search.line.args ?? {}
+  if (c !== undefined && n !== undefined && v !== undefined)
+    return [{ clientId: c, sequenceNum: n, value: v }]
+  const ranges = rangesOf(search, node)
+  const indexed = sessionRequestsIn(entriesAt(ranges, lastIndex(node.view) + 1))
+  const inBatch = () => (indexed.length > 0 ? indexed : sessionRequestsIn(unindexedEntries(ranges)))
+  const size =
+    (lastIndexAfter(search, node) ?? 0) - lastIndex(search.context.viewOf(node.start, node.server))
+  const shown = isLargeBatch(search, size)
+    ? inBatch()
+    : observedSessionRequests(search.commandSource)
+  return shown.filter(
+    ({ clientId, sequenceNum, value }) =>
+      (c ?? clientId) === clientId && (n ?? sequenceNum) === sequenceNum && (v ?? value) === value,
+  )
+}
+
+export const sessionRequest: SearchMove = (search, node) =>
+  chain(possibleSessionRequests(search, node), ({ clientId, sequenceNum, value }) =>
+    attempt(
+      search,
+      node,
+      'SessionRequest',
+      clientId,
+      sequenceNum,
+      search.context.vocabulary.command(value),
+    ),
+  )

@@ -1,0 +1,118 @@
+/** Completes the asynchronous writes that a line does not list. */
+import { namesOf } from '../../trace/RaftTrace.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import {
+  durableLengthAt,
+  endOfAppends,
+  firstPosition,
+  lengthAt,
+  storedFrom,
+} from '../observed/PendingWrites.ts'
+import { durableIndex, lastIncluded } from '../observed/ServerView.ts'
+import { hidesCommit, isLargeBatch, notableIndexes } from './Batches.ts'
+import type { LineSearch } from './CheckContext.ts'
+import { isLeader, isListedTwice, type SearchMove } from './Moves.ts'
+import type { SearchNode } from './Path.ts'
+import { mayOmitMessage, receivedBy } from './Received.ts'
+import { attempt } from './Take.ts'
+
+/**
+ * If the search must try each of more pending writes than this, it gives up and the line is inconclusive.
+ * Each completed write copies the list of remaining writes, so memory use is quadratic.
+ */
+const MAX_PENDING_WRITES = 2_000
+
+const TRUNCATING_REQUESTS: readonly string[] = ['AppendEntriesRequest', 'InstallSnapshotRequest']
+
+/** Returns an upper bound for durableIndex during the line. Only discarding entries can lower it. */
+const maxDurableIndex = ({ line, tolerates }: LineSearch, mayTruncate: boolean): number =>
+  mayTruncate || tolerates !== 'nothing' ? Infinity : (line.state?.durableIndex ?? Infinity)
+
+const mayNameTruncation = ({ line }: LineSearch): boolean => {
+  const names = namesOf(line)
+  return (
+    names.length === 0 ||
+    TRUNCATING_REQUESTS.some((type) => names.some((name) => name === `Handle${type}`))
+  )
+}
+
+const mayReceiveTruncation = ({ context, line }: LineSearch): boolean => {
+  const received = receivedBy(line)
+  if (received === undefined) return mayOmitMessage(context, line)
+  return received.type === undefined || TRUNCATING_REQUESTS.includes(received.type)
+}
+
+/** Returns true if the line names a restart, or receives no message and may hide a restart. */
+export const mayRestart = ({ line, tolerates }: LineSearch, { view }: SearchNode): boolean => {
+  const names = namesOf(line)
+  if (names.length > 0) return names.includes('Restart')
+  // In Raft, a restart forgets all commits after the snapshot, so a line that applies such entries has none.
+  const { commitIndex = 0, lastApplied = 0 } = line.state ?? {}
+  return tolerates !== 'nothing' || Math.max(commitIndex, lastApplied) <= lastIncluded(view)
+}
+
+/** Returns true if a line may send a response without showing its matchIndex. */
+export const hidesMatchIndex = ({ line: { sent } }: LineSearch): boolean =>
+  sent === undefined || sent.some((one) => !('matchIndex' in one))
+
+/** Returns true if the server may recover a log whose end the line does not show. */
+const hidesRecoveredLog = (search: LineSearch, node: SearchNode): boolean => {
+  const { line } = search
+  const { state, actions = [] } = line
+  const isNamed = namesOf(line).length > 0
+  if (!mayRestart(search, node) || (!isNamed && (line.message || state?.role === 'Leader')))
+    return false
+  // The same step can append entries after the restart.
+  return observedLastIndex(state) === undefined || actions.length > 1 || state?.role === 'Leader'
+}
+
+/** Returns true if each number of completed writes can lead to its own state or message. */
+const needsEveryWrite = (search: LineSearch, node: SearchNode): boolean => {
+  if (hidesRecoveredLog(search, node)) return true
+  if (search.line.state?.durableIndex !== undefined) return false
+  if (isListedTwice(search, 'CompleteWrite')) return true
+  return isLeader(node) ? hidesCommit(search) : hidesMatchIndex(search)
+}
+
+/** Returns the first position after `from` that stores a notable index, or is next to a truncation. */
+const nextNotablePosition = (search: LineSearch, node: SearchNode, from: number): number => {
+  const { stored } = node.view
+  const end = endOfAppends(stored, from)
+  if (end <= from) return from + 1
+  const lastIndexAt = (position: number) => lastIncluded(node.view) + lengthAt(stored, position)
+  const [index = Infinity] = notableIndexes(search, node, lastIndexAt(from))
+  return firstPosition(from + 1, end, (position) => lastIndexAt(position) >= index)
+}
+
+/** Completes the writes through the next notable one. Only the last of them is evaluated. */
+const completeBatch: SearchMove = (search, node) => {
+  const { context, line } = search
+  const { stored } = node.view
+  const listed = (line.actions ?? []).filter((name) => name === 'CompleteWrite').length
+  // The search must also stop early enough to leave the writes that the line lists.
+  const position = Math.min(
+    ...[...new Set([0, listed])].map((left) => nextNotablePosition(search, node, 1 + left) - left),
+  )
+  const durable = lastIncluded(node.view) + durableLengthAt(stored, position)
+  if (durable > maxDurableIndex(search, mayReceiveTruncation(search))) return []
+  const remaining = storedFrom(context.vocabulary.interner, stored, position - 1)
+  return attempt(search, context.assign(node, { stored: remaining }), 'CompleteWrite')
+}
+
+/** Completes the oldest pending write, or in a large batch all writes through the next notable one. */
+export const completeNext: SearchMove = (search, node) => {
+  const pending = node.view.stored.length - 1
+  if (pending < 1) return []
+  if (isLargeBatch(search, pending) && !needsEveryWrite(search, node))
+    return completeBatch(search, node)
+  if (pending >= MAX_PENDING_WRITES) search.budget.left = 0
+  const bound = maxDurableIndex(search, mayNameTruncation(search))
+  return attempt(search, node, 'CompleteWrite').filter(({ view }) => durableIndex(view) <= bound)
+}
+
+/** Returns the nodes reached by completing zero or more of the pending writes, in order. */
+export const completions: SearchMove = (search, start) => {
+  const reached = [start]
+  for (const node of reached) reached.push(...completeNext(search, node))
+  return reached
+}
