@@ -2,18 +2,18 @@ import test from 'ava'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
 import { type BenchSettings, measureWorkload } from './Rows.ts'
-import { type Workload, workloads } from './Workloads.ts'
+import { type BenchWorkload, workloads } from './Workloads.ts'
 
 const settings: BenchSettings = { baseline: 'older', seed: 1, scale: 1, seconds: 0 }
 
 /** Exits with the code that is given for its checkout. */
-const exiting = (codes: Record<string, number>): Workload => ({
+const exiting = (codes: Record<string, number>): BenchWorkload => ({
   name: 'exit',
   prepare: () => (checkout) => ['-e', `process.exit(${codes[checkout]})`],
 })
 
 test('work with a size is measured at that size and at ten times that size', async (t) => {
-  const filling: Workload = {
+  const filling: BenchWorkload = {
     name: 'fill',
     size: [10, 'MB'],
     prepare:

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import { measure, type Measurement } from './Measure.ts'
-import type { Workload } from './Workloads.ts'
+import type { BenchWorkload } from './Workloads.ts'
 
 export interface BenchSettings {
   /** Another built checkout. */
@@ -50,7 +50,7 @@ const summarize = (size: number | undefined, turns: readonly Turn[]): Row => {
 
 /** The checkouts take turns, because the speed of a shared machine drifts from minute to minute. */
 const measureRow = (
-  { name, code = 0, prepare }: Workload,
+  { name, code = 0, prepare }: BenchWorkload,
   size: number | undefined,
   { baseline, seed, seconds }: BenchSettings,
 ): Promise<Row> =>
@@ -75,7 +75,7 @@ const measureRow = (
 
 /** Returns the row for each size of a workload. Throws if a run in this checkout has the wrong exit code. */
 export const measureWorkload = async (
-  workload: Workload,
+  workload: BenchWorkload,
   settings: BenchSettings,
 ): Promise<readonly [usual: Row, larger?: Row]> => {
   if (workload.size === undefined) return [await measureRow(workload, undefined, settings)]

@@ -18,7 +18,7 @@ import { variants, writeVariant } from './Variants.ts'
 /** Returns the arguments with which Node does the work in a checkout. It may write to the new path `out`. */
 export type Invocation = (checkout: string, out: string) => readonly string[]
 
-export interface Workload {
+export interface BenchWorkload {
   readonly name: string
   /** The usual size. Absent if the work has only one. */
   readonly size?: readonly [amount: number, unit: string]
@@ -55,13 +55,13 @@ const EXTENSIONS = [
   '--reconfig-rate=1',
 ]
 
-const checkWorkloads: readonly Workload[] = [
+const checkWorkloads: readonly BenchWorkload[] = [
   {
     name: 'check, short',
     size: [25, 'lines'],
     prepare: async (bench) => command('check', await simulatedTrace(bench, '--servers=3')),
   },
-  ...variants.map((variant): Workload => ({
+  ...variants.map((variant): BenchWorkload => ({
     name: `check, simulated, ${variant.name}`,
     size: LINES,
     prepare: async (bench) => {
@@ -80,7 +80,7 @@ const checkWorkloads: readonly Workload[] = [
     prepare: async (bench) => command('check', '--safety-only', await simulatedTrace(bench)),
   },
   { name: 'check, etcd log', size: LINES, prepare: (bench) => command('check', etcdLog(bench)) },
-  ...[false, true].map((isFaulty): Workload => ({
+  ...[false, true].map((isFaulty): BenchWorkload => ({
     name: isFaulty ? 'check, batch, failing' : 'check, batch',
     size: [500, 'commands per step'],
     code: Number(isFaulty),
@@ -139,7 +139,7 @@ const fuzzing = ({ writer, seed }: Bench, bug: string, ...args: readonly string[
   return writing('fuzz', `--adapter=${adapter}`, `--seed=${seed}`, ...args, '--save')
 }
 
-const fuzzWorkloads: readonly Workload[] = [
+const fuzzWorkloads: readonly BenchWorkload[] = [
   {
     name: 'fuzz, search',
     size: [4, 'runs'],
@@ -162,7 +162,7 @@ const fuzzWorkloads: readonly Workload[] = [
   },
 ]
 
-const specificationWorkloads: readonly Workload[] = [
+const specificationWorkloads: readonly BenchWorkload[] = [
   {
     name: 'explore',
     size: STATES,
@@ -205,7 +205,7 @@ const specificationWorkloads: readonly Workload[] = [
 ]
 
 /** Explores Ongaro's raft.tla, of which `clone` is a clone, until it reaches a limit. */
-export const canonicalWorkload = (clone: string): Workload => ({
+export const canonicalWorkload = (clone: string): BenchWorkload => ({
   name: 'explore, raft.tla',
   size: [60_000, 'states'],
   code: 3,
@@ -218,7 +218,7 @@ export const canonicalWorkload = (clone: string): Workload => ({
     ),
 })
 
-export const workloads: readonly Workload[] = [
+export const workloads: readonly BenchWorkload[] = [
   ...checkWorkloads,
   ...fuzzWorkloads,
   ...specificationWorkloads,

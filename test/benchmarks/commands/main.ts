@@ -14,7 +14,7 @@ import {
 import { count, duration, megabytes } from '../../../src/report/Format.ts'
 import { CLI } from './Measure.ts'
 import { type BenchSettings, measureWorkload, type Row } from './Rows.ts'
-import { canonicalWorkload, type Workload, workloads } from './Workloads.ts'
+import { canonicalWorkload, type BenchWorkload, workloads } from './Workloads.ts'
 
 const USAGE = `npm run verify -- bench [OPTIONS] [PATTERN]
 
@@ -38,7 +38,7 @@ const baselineCell = ({ baseline }: Row): string => {
   return 'ratio' in baseline ? times(baseline.ratio) : `its exit code is ${baseline.code}`
 }
 
-const printRow = ({ name, size }: Workload, row: Row, usual?: Row): void =>
+const printRow = ({ name, size }: BenchWorkload, row: Row, usual?: Row): void =>
   printTableRow(
     name,
     size && row.size !== undefined ? `${count(row.size)} ${size[1]}` : '',
@@ -49,7 +49,10 @@ const printRow = ({ name, size }: Workload, row: Row, usual?: Row): void =>
     baselineCell(row),
   )
 
-const bench = async (selected: readonly Workload[], settings: BenchSettings): Promise<void> => {
+const bench = async (
+  selected: readonly BenchWorkload[],
+  settings: BenchSettings,
+): Promise<void> => {
   printLine(`${availableParallelism()} cores, seed ${settings.seed}, Node ${process.version}\n`)
   printTableHeader('Work', 'Size', 'Time', 'Memory', 'Time growth', 'Memory growth', 'Speedup')
   for (const workload of selected) {
