@@ -52,8 +52,8 @@ export const waiveOption = (): Option =>
     'comma-separated safety rules whose violation is a known bug and does not fail a run; only precautions can be waived, not properties',
   )
 
-export const requireOption = (): Option =>
+export const requireOption = (checkedBy: 'Every' | 'Some' = 'Every'): Option =>
   namesOption(
     'require',
-    'comma-separated safety rules and situations that some run must exercise. Every run that exercises such a rule must check it fully, or the result is inconclusive',
+    `comma-separated safety rules and situations that some run must exercise. ${checkedBy} run that exercises such a rule must check it fully, or the result is inconclusive`,
   )

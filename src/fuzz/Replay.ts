@@ -17,12 +17,13 @@ import {
 } from './Campaign.ts'
 import type { AdapterResult } from './Client.ts'
 import { expectServices } from './Evidence.ts'
-import { testGallery } from './Fuzz.ts'
 import { TOO_LITTLE, UNSEEN_RECOVERY } from './FuzzVerdict.ts'
 import { gallery } from './gallery/Gallery.ts'
+import { testGallery } from './GalleryPhase.ts'
 import { originOf, withOrigin } from './Origin.ts'
 import { createReplayLog, nameInput, type ReplayLog, replayPlan } from './RecordedSchedule.ts'
 import { addRun, addWithheldChanges, showsState } from './RunTotals.ts'
+import { performTasks, type TaskKind } from './Tasks.ts'
 import { replayNoteOf, stageOf, withStage } from './Transcript.ts'
 
 /** A trace whose inputs are to be replayed. */
@@ -233,6 +234,8 @@ const replayTrace = async (campaign: Campaign, trace: SavedRun): AdapterResult<v
   return E.right(undefined)
 }
 
+export const replayTask: TaskKind<SavedRun, void> = { name: 'replay', perform: replayTrace }
+
 /**
  * Replays traces. Returns a `Left` if the adapter breaks the protocol.
  *
@@ -248,10 +251,5 @@ export const replayRuns = async (
   const { results } = campaign
   results.replay = emptyTally()
   results.replayStage = settings.stage
-  for (const trace of traces) {
-    if (campaign.isOver()) break
-    const outcome = await replayTrace(campaign, trace)
-    if (E.isLeft(outcome)) return outcome
-  }
-  return E.right(results)
+  return E.as(await performTasks(campaign, replayTask, traces), results)
 }

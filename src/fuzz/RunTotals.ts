@@ -39,6 +39,8 @@ export interface RunTotals {
   /** The number of times that each safety rule held, and the number of runs that violated a waived rule. */
   readonly rules: Partial<Record<SafetyRule, number>>
   readonly waived: Counts
+  /** The number of runs that exercised each safety rule and checked it fully. */
+  readonly checked: Counts
   /** The number of steps by the outcome of their `electionTimerReset`, and the extra resets by action. */
   readonly resets: Counts
   readonly extraResets: Counts
@@ -60,6 +62,7 @@ export const emptyTotals = (): RunTotals => ({
   fields: {},
   rules: {},
   waived: {},
+  checked: {},
   deviations: {},
   situations: sumSituations([]),
   resets: {},
@@ -98,7 +101,10 @@ export const addCoverage = (
   for (const name of coverage.actionsNeverTaken) add(totals.actions, name, 0)
   for (const [name, n] of Object.entries(coverage.actions)) add(totals.actions, name, n)
   for (const [name, n] of Object.entries(coverage.fields)) add(totals.fields, name, n)
-  for (const [rule, { held }] of Object.entries(safety.rules)) add(totals.rules, rule, held)
+  for (const [rule, { held, status }] of Object.entries(safety.rules)) {
+    add(totals.rules, rule, held)
+    if (status === 'checked') add(totals.checked, rule)
+  }
   for (const { rule } of safety.violations)
     if (header.waive?.includes(rule) === true && !tolerated.includes(rule)) add(totals.waived, rule)
   const passing = deviations.filter(
@@ -170,6 +176,7 @@ export const addTotals = (totals: RunTotals, others: RunTotals): void => {
     'fields',
     'rules',
     'waived',
+    'checked',
     'resets',
     'extraResets',
   ] as const

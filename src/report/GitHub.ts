@@ -1,4 +1,4 @@
-/** Formats the results of `check` as GitHub Actions annotations and a Markdown job summary. */
+/** Formats the results of `check` and `fuzz` as GitHub Actions annotations and a Markdown job summary. */
 import { count, plural } from './Format.ts'
 import { showVerdictCounts } from './Check.ts'
 import { MAX_SHOWN_WARNINGS, showProgressWarning } from './Progress.ts'
@@ -114,12 +114,13 @@ export const summaryOf = (
   outcomes: readonly TraceOutcome[],
   coverage: readonly string[] = [],
   unmet?: TraceOutcome,
+  title = 'Raft traces',
 ): string => {
   const sorted = mostSeriousFirst(outcomes)
   const explained = sorted.filter(({ verdict }) => verdict !== 'passed').slice(0, MAX_EXPLANATIONS)
   const omitted = sorted.length - MAX_ROWS
   return [
-    `### Raft traces: ${showVerdictCounts(sorted.map(({ verdict }) => verdict))}${unmet === undefined ? '' : '; `--require` was not met'}`,
+    `### ${title}: ${showVerdictCounts(sorted.map(({ verdict }) => verdict))}${unmet === undefined ? '' : '; `--require` was not met'}`,
     '',
     '| trace | verdict | events |',
     '|---|---|---:|',

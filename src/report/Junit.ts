@@ -11,14 +11,19 @@ const ELEMENTS = {
   empty: 'skipped',
 }
 
-const testCase = ({ name, verdict, headline, text, seconds }: TraceOutcome): Markup => {
+const testCase = (classname: string, outcome: TraceOutcome): Markup => {
+  const { name, verdict, headline, text, seconds } = outcome
   const problem = verdict === 'passed' ? {} : { message: headline, type: verdict }
   const result = element(ELEMENTS[verdict], problem, textOf(text))
-  return element('testcase', { classname: 'check', name, time: seconds.toFixed(3) }, result)
+  return element('testcase', { classname, name, time: seconds.toFixed(3) }, result)
 }
 
 /** Returns a JUnit XML document that contains one test suite, with a test case for each run. */
-export const junitOf = (suite: string, cases: readonly TraceOutcome[]): string => {
+export const junitOf = (
+  suite: string,
+  cases: readonly TraceOutcome[],
+  classname = 'check',
+): string => {
   const count = (name: string) => cases.filter(({ verdict }) => ELEMENTS[verdict] === name).length
   const counts = {
     tests: cases.length,
@@ -26,7 +31,7 @@ export const junitOf = (suite: string, cases: readonly TraceOutcome[]): string =
     errors: count('error'),
   }
   const newLine = (indentation: string): Markup => ({ markup: `\n${indentation}` })
-  const lines = cases.flatMap((test) => [newLine('    '), testCase(test)])
+  const lines = cases.flatMap((test) => [newLine('    '), testCase(classname, test)])
   // The schema of Jenkins's xUnit plugin allows `skipped` on a suite, but not on the root.
   const attributes = { name: suite, ...counts, skipped: count('skipped') }
   const inner = element('testsuite', attributes, ...lines, newLine('  '))

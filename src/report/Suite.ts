@@ -1,6 +1,6 @@
 /** Formats one report for all runs that are checked together. */
 import { failsRun } from '../check/ConformanceResult.ts'
-import { type CheckPolicy, requiredSituations } from '../check/Verdict.ts'
+import type { CheckPolicy } from '../check/Verdict.ts'
 import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
 import {
   type Situation,
@@ -30,13 +30,12 @@ import {
   showReach,
   showReachedSituations,
   showShortReach,
-  showUnusedFeatures,
-  situationsToJson,
   SNAPSHOT_FAMILY,
   titledList,
   wrapList,
 } from './Reach.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
+import { findUnmet, type UnmetRequirements } from './Requirements.ts'
 import { showOutOfOrder } from './Safety.ts'
 import {
   type CheckSummary,
@@ -45,7 +44,7 @@ import {
   type UncheckedRuns,
   type VerdictLine,
 } from './Summary.ts'
-import { showEmptyRun, type TraceOutcome } from './TraceOutcome.ts'
+import { showEmptyRun } from './TraceOutcome.ts'
 import { gapsOf, showFurtherFields } from './UncheckedAspects.ts'
 
 const MAX_NOTES_PER_KIND = 3
@@ -60,8 +59,7 @@ export interface SuiteReport {
   readonly text: readonly string[]
   /** The logging gaps and the situations of all runs. */
   readonly coverage: readonly string[]
-  /** Present if no run exercised some required rule or situation. Reports list it as an additional run. */
-  readonly unmet: { readonly outcome: TraceOutcome; readonly json: object } | undefined
+  readonly unmet: UnmetRequirements | undefined
 }
 
 const titled = (title: string, rows: readonly string[]) =>
@@ -212,35 +210,6 @@ const showSingleRun = (run: ReportedRun, verbose: boolean): readonly string[] =>
   ]
 }
 
-const findUnmet = (
-  runs: readonly ReportedRun[],
-  situations: SituationCounts,
-  options: SuiteOptions,
-): SuiteReport['unmet'] => {
-  const missedFor = (name: string) =>
-    requiredSituations(name).filter((each) => situations[each].steps === 0)
-  const rules = unexercisedRules(runs).filter((rule) => options.require?.includes(rule))
-  const required = [...new Set(options.require)].filter(
-    (name) => rules.includes(name) || missedFor(name).length > 0,
-  )
-  if (required.length === 0) return undefined
-  const missed = [...new Set(required.flatMap(missedFor))]
-  const reachable = missed.filter((each) => !situations[each].unused)
-  const [name, verdict] = ['--require', 'inconclusive'] as const
-  const headline = `${verdict}: no run fully tested ${required.join(', ')}`
-  const text = [
-    `${name}: ${headline}`,
-    ...titledList(NOT_EXERCISED, rules),
-    ...showFaults(reachable),
-    ...showOmissions(runs, situations, reachable),
-    ...showUnusedFeatures(situations, missed),
-  ]
-  return {
-    outcome: { name, file: '-', verdict, headline, text, events: 0, seconds: 0 },
-    json: { file: name, verdict, rules, situations: situationsToJson(situations, missed) },
-  }
-}
-
 /** Returns the report for all runs of a suite. */
 export const suiteReport = (
   runs: readonly ReportedRun[],
@@ -259,7 +228,16 @@ export const suiteReport = (
           ]),
           ...showFullReach(runs, situations, verbose),
         ]
-  const unmet = runs.length === 0 ? undefined : findUnmet(runs, situations, options)
+  const required = {
+    untestedRules: unexercisedRules(runs),
+    situations,
+    showMissing: (rules: readonly string[], missed: readonly Situation[]) => [
+      ...titledList(NOT_EXERCISED, rules),
+      ...showFaults(missed),
+      ...showOmissions(runs, situations, missed),
+    ],
+  }
+  const unmet = runs.length === 0 ? undefined : findUnmet(required, options.require)
   const others = (unmet === undefined ? [] : [unmet.outcome]).map(
     ({ name, headline }): VerdictLine => ({ severity: 'inconclusive', location: name, headline }),
   )

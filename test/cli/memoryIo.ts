@@ -86,8 +86,9 @@ export const memoryIo = (
     spawnAdapter: () => {
       throw new Error('memoryIo does not implement spawnAdapter; pass it as an override')
     },
-    runCopy: () => {
-      throw new Error('memoryIo does not implement runCopy; pass it as an override')
+    joinParent: () => undefined,
+    startCopy: () => {
+      throw new Error('memoryIo does not implement startCopy; pass it as an override')
     },
     startWorker: () => {
       throw new Error('memoryIo does not implement startWorker; pass it as an override')

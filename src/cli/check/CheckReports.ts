@@ -1,4 +1,4 @@
-/** The optional reports of `check`: JUnit XML, an HTML page, and GitHub Actions annotations. */
+/** The optional reports of `check` and `fuzz`: JUnit XML, an HTML page, and GitHub Actions annotations. */
 import { Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
@@ -7,7 +7,7 @@ import { junitOf } from '../../report/Junit.ts'
 import type { SuiteReport } from '../../report/Suite.ts'
 import type { CheckSummary } from '../../report/Summary.ts'
 import { emptyRun, outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
-import { reportToGitHub } from './GitHubActions.ts'
+import { type CommandOutcomes, reportToGitHub } from './GitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import type { RunOutcome } from './checkEach.ts'
@@ -20,15 +20,15 @@ export interface ReportOptions {
   readonly verbose?: boolean
 }
 
-export const junitOption = (): Option =>
-  new Option('--junit <file>', 'write a JUnit XML report with one test case per trace').argParser(
+export const junitOption = (unit = 'trace'): Option =>
+  new Option('--junit <file>', `write a JUnit XML report with one test case per ${unit}`).argParser(
     outputPath,
   )
 
-export const htmlOption = (): Option =>
+export const htmlOption = (withoutFinding = 'in the first run'): Option =>
   new Option(
     '--html <file>',
-    `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the run with the most serious finding (or in the first run, if there is none)`,
+    `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the run with the most serious finding (or ${withoutFinding}, if there is none)`,
   ).argParser(outputPath)
 
 const outcomeOfResult = ({ file, outcome }: RunOutcome, verbose?: boolean): TraceOutcome => {
@@ -50,25 +50,43 @@ const writeHtmlReport = async (
   return io.writeText(file, runPage(shown, shown.recent, summary))
 }
 
+export interface PublishedResults extends CommandOutcomes {
+  readonly writePage: (file: string) => Promise<E.Either<Problem, void>>
+}
+
 /**
  * Writes the requested JUnit and HTML reports, and the GitHub Actions report if running in a
  * workflow. Returns one problem for each report that could not be written.
  */
-export const writeReports = async (
+export const publishResults = async (
   io: Io,
-  { junit, html, verbose }: ReportOptions,
-  results: readonly RunOutcome[],
-  { summary, coverage, unmet }: SuiteReport,
+  { junit, html }: ReportOptions,
+  results: PublishedResults,
 ): Promise<readonly Problem[]> => {
-  const outcomes = results.map((result) => outcomeOfResult(result, verbose))
+  const { command, outcomes, unmet, writePage } = results
   return RA.lefts([
-    await reportToGitHub(io, outcomes, coverage, unmet?.outcome),
+    await reportToGitHub(io, results),
     junit === undefined
       ? E.right(undefined)
       : await io.writeText(
           junit,
-          junitOf('raft-conformance', outcomes.concat(unmet?.outcome ?? [])),
+          junitOf('raft-conformance', outcomes.concat(unmet ?? []), command),
         ),
-    html === undefined ? E.right(undefined) : await writeHtmlReport(io, html, summary),
+    html === undefined ? E.right(undefined) : await writePage(html),
   ])
 }
+
+/** Publishes the results of `check`. */
+export const writeReports = (
+  io: Io,
+  options: ReportOptions,
+  results: readonly RunOutcome[],
+  { summary, coverage, unmet }: SuiteReport,
+): Promise<readonly Problem[]> =>
+  publishResults(io, options, {
+    command: 'check',
+    outcomes: results.map((result) => outcomeOfResult(result, options.verbose)),
+    coverage,
+    unmet: unmet?.outcome,
+    writePage: (file) => writeHtmlReport(io, file, summary),
+  })

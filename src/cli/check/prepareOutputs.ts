@@ -1,4 +1,4 @@
-/** Validates the output paths of `check`, and removes old reports, before any trace is read. */
+/** Validates the output paths of `check` and `fuzz`, and removes old reports, before the work starts. */
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { findForeignFile, type OwnOutput } from '../ForeignFile.ts'
@@ -16,7 +16,7 @@ const JUNIT_START =
 const PAGE_START = /^<!doctype html>.*<meta name="generator" content="raft-conformance">/s
 
 const REPORT: OwnOutput = {
-  rejection: 'a report of check; give the report another name',
+  rejection: 'a report of check or fuzz; give the report another name',
   recognizes: (start, file) =>
     start === ''
       ? !/\.(ndjson|jsonl?)$/.test(file)

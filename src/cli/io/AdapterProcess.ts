@@ -2,7 +2,12 @@
  * Runs an adapter as a child process. The adapter reads one request per line from its standard
  * input and writes one response per line to its standard output.
  */
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
+import {
+  spawn,
+  spawnSync,
+  type ChildProcess,
+  type ChildProcessWithoutNullStreams,
+} from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
 import type { AdapterProcess, ProcessFailure } from '../../fuzz/Client.ts'
 import { show } from '../../trace/explain.ts'
@@ -16,15 +21,18 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** True if `detached` gives a child its own process group. On Windows, it would open a console. */
 export const HAS_PROCESS_GROUPS = process.platform !== 'win32'
 
+export const killGroup = (pid: number, signal: NodeJS.Signals): void => {
+  try {
+    process.kill(-pid, signal)
+  } catch {
+    // Every process in the group has already exited.
+  }
+}
+
 /** Kills a child and its descendants. Windows can find the descendants only while the child lives. */
 const killTree = (child: ChildProcess, signal: NodeJS.Signals): void => {
   if (child.pid === undefined) return
-  if (HAS_PROCESS_GROUPS)
-    try {
-      process.kill(-child.pid, signal)
-    } catch {
-      // Every process in the group has already exited.
-    }
+  if (HAS_PROCESS_GROUPS) killGroup(child.pid, signal)
   else if (child.exitCode === null && child.signalCode === null) {
     spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore' })
     child.kill() // Even if taskkill fails, nothing may wait for the child forever.
@@ -71,14 +79,40 @@ const createDecoder = (): ((bytes: Uint8Array) => E.Either<string, string>) => {
 const describeUnfinished = (text: string): string =>
   text === '' ? '' : ` (it wrote ${show(text)} without a newline)`
 
+/** Starts a timer that lets pending input arrive first. Another job may have kept this thread from reading a response. */
+const afterPendingInput = (seconds: number, action: () => void): NodeJS.Timeout =>
+  setTimeout(() => setImmediate(action), 1000 * seconds)
+
+/** Ends a process's input, and kills the process unless it then exits promptly. */
+const closeProcess = async (
+  child: ChildProcessWithoutNullStreams,
+  kill: () => void,
+  closed: Promise<void>,
+): Promise<void> => {
+  child.stdin.end()
+  const timer = setTimeout(() => {
+    kill()
+    // A descendant that left the process group may still hold these pipes open.
+    child.stdout.destroy()
+    child.stderr.destroy()
+  }, GRACE_MS)
+  await closed
+  clearTimeout(timer)
+}
+
 /**
  * Runs `command` with `sh -c` in a new process group, or with `cmd.exe` on Windows.
  *
  * @param maxLineLength the maximum length of a response in characters; a longer line is a failure
  */
-export const spawnAdapter = (command: string, maxLineLength: number): AdapterProcess => {
+export const spawnAdapter = (
+  command: string,
+  maxLineLength: number,
+  onSpawn?: (child: ChildProcess) => void,
+): AdapterProcess => {
   const child = spawn(command, { shell: true, detached: HAS_PROCESS_GROUPS, stdio: 'pipe' })
   const kill = killOnExit(child)
+  onSpawn?.(child)
   const decode = createDecoder()
   const state: {
     stderrTail: string
@@ -134,31 +168,19 @@ export const spawnAdapter = (command: string, maxLineLength: number): AdapterPro
           done(E.left(state.failure))
           return
         }
-        const timer = setTimeout(
-          () =>
-            fail(
-              `did not respond within ${timeoutSeconds} s${describeUnfinished(state.partialLine)}`,
-              'hang',
-            ),
-          1000 * timeoutSeconds,
-        )
-        state.onResponse = (response) => {
+        const timer = afterPendingInput(timeoutSeconds, () => {
+          const late = `did not respond within ${timeoutSeconds} s`
+          if (state.onResponse === onResponse)
+            fail(late + describeUnfinished(state.partialLine), 'hang')
+        })
+        const onResponse: typeof done = (response) => {
           clearTimeout(timer)
           done(response)
         }
+        state.onResponse = onResponse
         child.stdin.write(`${line}\n`)
       }),
     stderrTail: () => state.stderrTail,
-    close: async () => {
-      child.stdin.end()
-      const timer = setTimeout(() => {
-        kill()
-        // A descendant that left the process group may still hold these pipes open.
-        child.stdout.destroy()
-        child.stderr.destroy()
-      }, GRACE_MS)
-      await closed
-      clearTimeout(timer)
-    },
+    close: () => closeProcess(child, kill, closed),
   }
 }

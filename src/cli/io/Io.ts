@@ -72,11 +72,13 @@ export type Io = {
    * @param maxLineLength the maximum length of a response, in characters
    */
   readonly spawnAdapter: (command: string, maxLineLength: number) => AdapterProcess
-  /**
-   * Runs this program in another process, which shares this one's standard error. Resolves with its
-   * standard output when it has exited. Aborting `signal` terminates it.
-   */
-  readonly runCopy: (args: readonly string[], signal: AbortSignal) => Promise<string>
+  /** Runs this program in another process, which shares this one's standard error. */
+  readonly startCopy: (
+    args: readonly string[],
+    onMessage: (message: unknown) => void,
+  ) => ProgramCopy
+  /** Connects a copy to the process that has started it. Returns undefined in any other process. */
+  readonly joinParent: (onMessage: (message: unknown) => void) => ParentProcess | undefined
   /** Starts a thread that runs `workerMain` with a copy of `task`. */
   readonly startWorker: (task: unknown, onMessage: (message: unknown) => void) => WorkerThread
   /** The number of such threads for which the machine has cores and memory. */
@@ -96,6 +98,23 @@ export type Io = {
   readonly heap: () => { readonly used: number; readonly young: number; readonly limit: number }
   /** Runs a full collection, after which `heap` counts only live objects. */
   readonly collectGarbage: () => void
+}
+
+export type ProgramCopy = {
+  /** Sends a structured clone of the message, unless the copy has ended. */
+  readonly send: (message: unknown) => void
+  /** Tells the copy to finish. */
+  readonly disconnect: () => void
+  /** Resolves when the copy has exited, even if it was killed. Its adapters are then killed too. */
+  readonly exited: Promise<void>
+}
+
+export type ParentProcess = {
+  readonly send: (message: unknown) => void
+  /** Starts an adapter that the parent kills if this process dies. */
+  readonly spawnAdapter: Io['spawnAdapter']
+  /** Resolves when the parent has disconnected or died. */
+  readonly disconnected: Promise<void>
 }
 
 export type WorkerThread = {

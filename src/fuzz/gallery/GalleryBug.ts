@@ -204,40 +204,49 @@ const testForBug = (bug: GalleryBug, subject: GallerySubject): Promise<Verdict> 
   })
 
 /**
- * Tests an implementation for each bug in a fresh cluster, and yields one finding per bug. Each
- * run looks only for its own symptom and ignores other deviations from the specification. A symptom
- * that an earlier bug already explains is reported as 'not tested'.
+ * Returns a function that takes the findings of `bugs` in order, and turns a symptom that an earlier bug
+ * already explains into 'not tested'.
  *
  * @param accepted the tests whose symptoms the user accepts. They mask only other accepted tests.
+ */
+export const createMasking = (bugs: readonly GalleryBug[], accepted: readonly string[] = []) => {
+  const detected = new Set<string>()
+  return (finding: GalleryFinding): GalleryFinding => {
+    if (finding.verdict !== 'affected') return finding
+    const { verdict: _verdict, inputs: _inputs, reordered: _reordered, ...test } = finding
+    detected.add(test.name)
+    const { maskedBy = [] } = bugs.find(({ name }) => name === test.name) ?? {}
+    const maskingBug = maskedBy.find(
+      (other) => detected.has(other) && (accepted.includes(test.name) || !accepted.includes(other)),
+    )
+    return maskingBug === undefined
+      ? finding
+      : {
+          ...test,
+          verdict: 'not tested',
+          why: `masked by ${maskingBug}, which has the same symptom`,
+        }
+  }
+}
+
+/**
+ * Tests an implementation for one bug in a fresh cluster. The run looks only for its own symptom and
+ * ignores other deviations from the specification.
+ *
  * @throws Any error from `subject`, except those raised by `abortRun`.
  */
-export async function* testForBugs(
-  bugs: readonly GalleryBug[],
+export const findBug = async (
+  bug: GalleryBug,
   subject: GallerySubject,
-  accepted: readonly string[] = [],
-): AsyncGenerator<GalleryFinding, void> {
-  const detected = new Set<string>()
-  for (const bug of bugs) {
-    const { name, catalogNumber, section, seenIn, symptom, harmfulOnlyIf, maskedBy = [] } = bug
-    const found = await testForBug(bug, subject)
-    if (found.verdict === 'affected') detected.add(name)
-    const maskingBug = detected.has(name)
-      ? maskedBy.find(
-          (other) => detected.has(other) && (accepted.includes(name) || !accepted.includes(other)),
-        )
-      : undefined
-    const verdict: Verdict =
-      maskingBug === undefined
-        ? found
-        : { verdict: 'not tested', why: `masked by ${maskingBug}, which has the same symptom` }
-    yield {
-      name,
-      catalogNumber,
-      section,
-      seenIn,
-      symptom,
-      ...(harmfulOnlyIf && { harmfulOnlyIf }),
-      ...verdict,
-    }
+): Promise<GalleryFinding> => {
+  const { name, catalogNumber, section, seenIn, symptom, harmfulOnlyIf } = bug
+  return {
+    name,
+    catalogNumber,
+    section,
+    seenIn,
+    symptom,
+    ...(harmfulOnlyIf && { harmfulOnlyIf }),
+    ...(await testForBug(bug, subject)),
   }
 }

@@ -20,20 +20,30 @@ import {
   withStage,
 } from '../Transcript.ts'
 import {
+  createMasking,
+  findBug,
   type GalleryBug,
   type GalleryFinding,
   type GallerySubject,
-  testForBugs,
 } from './GalleryBug.ts'
 import { abortRun } from './GalleryCluster.ts'
 import { type GalleryRecording, isLapse } from './Playback.ts'
 import { sameObserved } from '../sameObserved.ts'
 import { type FuzzStage, isInStage, NEEDS_LATER_STAGE } from '../Stages.ts'
+import { type HangCount, MAX_HANGS } from '../Tasks.ts'
 
 /** A test that observed its bug's symptom, or in which the process crashed or hung. */
 export interface FailedGalleryTest {
   readonly bug: GalleryFinding
   readonly run: RunResult
+}
+
+/** The result of one test, before any masking. */
+export interface GalleryTestRun {
+  readonly bug: GalleryFinding
+  /** The test's last run. */
+  readonly run: RunResult
+  readonly recordings: readonly GalleryRecording[]
 }
 
 export interface GalleryResults {
@@ -51,13 +61,10 @@ interface Recording {
   /** The failure of the process that ended the current test, and the input that caused it. */
   abortedBy?:
     { readonly failure: AdapterFailure; readonly input: AdapterInput | undefined } | undefined
-  hangs: number
+  readonly phase: HangCount
   /** The runs of the current test. */
   readonly runs: GalleryRecording[]
 }
-
-/** Each hang takes the full time limit, so the remaining tests are skipped after this many. */
-export const MAX_HANGS = 3
 
 /**
  * Renames ServeLeaseRead if the leader handled it as an ordinary read. The action would say that the read
@@ -76,7 +83,7 @@ const recordingSubject = (
 ): GallerySubject => {
   const abort = (failure: AdapterFailure, input?: AdapterInput): never => {
     recording.abortedBy = { failure, input }
-    if (failure.kind === 'hang') recording.hangs++
+    if (failure.kind === 'hang') recording.phase.hangs++
     return abortRun(failure.message)
   }
   return {
@@ -84,7 +91,8 @@ const recordingSubject = (
       // A further run of the same test would replace the trace of the failure.
       if (recording.abortedBy) abortRun(recording.abortedBy.failure.message)
       Object.assign(recording, { header: headerOf(cluster), transcript: undefined })
-      if (recording.hangs >= MAX_HANGS) abortRun(`the process hung in ${MAX_HANGS} earlier tests`)
+      if (recording.phase.hangs >= MAX_HANGS)
+        abortRun(`the process hung in ${MAX_HANGS} earlier tests`)
       const ready = E.getOrElseW(abort)(await client.begin(cluster))
       if ('refused' in ready) return ready
       const header = withStage(headerOf(cluster, ready), stage)
@@ -113,6 +121,42 @@ const recordingSubject = (
   }
 }
 
+/** Runs one test. Returns a `Left` if the adapter breaks the protocol. */
+export const runGalleryTest = async (
+  client: AdapterClient,
+  test: GalleryBug,
+  stage: FuzzStage | undefined,
+  phase: HangCount,
+): AdapterResult<GalleryTestRun> => {
+  const recording: Recording = { header: headerOf({ servers: [], options: [] }), phase, runs: [] }
+  const bug = await findBug(test, recordingSubject(client, recording, stage))
+  const { header, transcript, abortedBy, runs } = recording
+  const ending = abortedBy && asRunFailure(abortedBy.failure, abortedBy.input)
+  if (ending && E.isLeft(ending)) return ending
+  const run = uncheckedRun(header, transcript?.lines ?? [], ending?.right)
+  return E.right({ bug, run, recordings: runs.filter(({ exchanges }) => exchanges.length > 0) })
+}
+
+/** Returns empty results, with a function that adds the result of the next one of `tests`. */
+export const collectGalleryResults = (
+  tests: readonly GalleryBug[],
+  accepted?: readonly string[],
+): GalleryResults & { readonly add: (test: GalleryTestRun) => void } => {
+  const bugs: GalleryFinding[] = []
+  const failed: FailedGalleryTest[] = []
+  const passed: RunResult[] = []
+  const recorded = new Map<string, readonly GalleryRecording[]>()
+  const mask = createMasking(tests, accepted)
+  const add = ({ bug: found, run, recordings }: GalleryTestRun): void => {
+    const bug = mask(found)
+    bugs.push(bug)
+    recorded.set(bug.name, bug.verdict === 'affected' ? recordings.slice(0, -1) : recordings)
+    if (bug.verdict === 'affected' || run.failure !== undefined) failed.push({ bug, run })
+    else if (bug.verdict === 'not affected') passed.push(run)
+  }
+  return { add, bugs, failed, passed, recorded }
+}
+
 /**
  * Tests an implementation for each of the bugs. Returns a `Left` if the adapter breaks the protocol.
  *
@@ -127,31 +171,15 @@ export const runGallery = async (
   stage?: FuzzStage,
   accepted?: readonly string[],
 ): AdapterResult<GalleryResults> => {
-  const recording: Recording = {
-    header: headerOf({ servers: [], options: [] }),
-    hangs: 0,
-    runs: [],
+  const { add, ...results } = collectGalleryResults(tests, accepted)
+  const phase = { hangs: 0 }
+  for (const test of tests) {
+    const tested = await runGalleryTest(client, test, stage, phase)
+    if (E.isLeft(tested)) return tested
+    add(tested.right)
+    if (stopsAtCrash && tested.right.run.failure !== undefined) break
   }
-  const bugs: GalleryFinding[] = []
-  const failed: FailedGalleryTest[] = []
-  const passed: RunResult[] = []
-  const recorded = new Map<string, readonly GalleryRecording[]>()
-  const subject = recordingSubject(client, recording, stage)
-  for await (const bug of testForBugs(tests, subject, accepted)) {
-    const { header, transcript, abortedBy } = recording
-    recording.abortedBy = undefined
-    const ending = abortedBy && asRunFailure(abortedBy.failure, abortedBy.input)
-    if (ending && E.isLeft(ending)) return ending
-    const failure = ending?.right
-    bugs.push(bug)
-    const run = uncheckedRun(header, transcript?.lines ?? [], failure)
-    const runs = recording.runs.splice(0).filter(({ exchanges }) => exchanges.length > 0)
-    recorded.set(bug.name, bug.verdict === 'affected' ? runs.slice(0, -1) : runs)
-    if (bug.verdict === 'affected' || failure !== undefined) failed.push({ bug, run })
-    else if (bug.verdict === 'not affected') passed.push(run)
-    if (failure !== undefined && stopsAtCrash) break
-  }
-  return E.right({ bugs, failed, passed, recorded })
+  return E.right(results)
 }
 
 /**

@@ -8,7 +8,7 @@ import { kindOf } from '../../mapping/Correspondence.ts'
 import type { ReportedRun } from '../Check.ts'
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
-import { symbolOf } from '../Severity.ts'
+import { type ResultSeverity, symbolOf } from '../Severity.ts'
 import { type FirstScreen, showVerdictLine, type VerdictLine, verdictLinesOf } from '../Summary.ts'
 import { outcomeOf, showPlace } from '../TraceOutcome.ts'
 import { chart, chartWidth, laneAt } from './Chart.ts'
@@ -16,7 +16,7 @@ import { explainFailure, explainMarks } from './Explanation.ts'
 import { changes, type LabeledHistory, logStrip, panel, showKnown } from './Panel.ts'
 import { createLabeler, showLabelKey } from './ServerLabels.ts'
 import { type MarkedSteps, markSteps, type StepMark } from './StepMarks.ts'
-import { styleFor } from './Style.ts'
+import { styleFor, TEXT_STYLE } from './Style.ts'
 
 /** The variables whose changes appear in a step's row, in display order, with their renderers. */
 const ROW_VARIABLES = new Map<string, (server: ServerSummary) => readonly (string | Markup)[]>([
@@ -106,12 +106,12 @@ const steps = (
   )
 }
 
-const head = (title: string, recent: RecentHistory): Markup =>
+const head = (title: string, style: Markup): Markup =>
   element(
     'head',
     {},
     element('meta', { charset: 'utf-8' }),
-    // `check` replaces an existing page only if it has this element.
+    // A command replaces an existing page only if it has this element.
     element('meta', { name: 'generator', content: 'raft-conformance' }),
     // Block all scripts and external resources, in case trace content ever escapes into markup.
     element('meta', {
@@ -120,7 +120,7 @@ const head = (title: string, recent: RecentHistory): Markup =>
     }),
     element('meta', { name: 'viewport', content: 'width=device-width' }),
     element('title', {}, title),
-    styleFor(recent.steps.length, chartWidth(recent.servers.length)),
+    style,
   )
 
 const KEYBOARD_HELP =
@@ -129,32 +129,45 @@ const KEYBOARD_HELP =
 const LEGEND =
   '○ marks a restart, and × marks a message that was not received. Each log shows the terms of its last entries, with committed entries underlined. ? stands for a value that the trace does not determine.'
 
-/**
- * Renders the summary, followed by the other verdicts of the displayed run.
- *
- * @param failure the explanation of a finding that is at none of the displayed steps
- */
-const header = (
-  trace: ReportedRun,
-  { severity, counts, first, notices, ignored }: FirstScreen,
-  failure: Markup | undefined,
-): Markup => {
-  const lines = [first ?? [], ignored, notices, verdictLinesOf(trace)].flat()
+/** The results that a page states. */
+export interface PageReport {
+  /** Counts the runs by verdict. */
+  readonly counts?: string | undefined
+  /** The verdicts. The first one is the heading, unless `hasHeading` is false. */
+  readonly lines: readonly VerdictLine[]
+  readonly hasHeading?: boolean
+  /** Defaults to the severity of the first line. */
+  readonly severity?: ResultSeverity
+  /** Defaults to the first line. */
+  readonly title?: string
+  /** The full report. */
+  readonly text: readonly string[]
+  /** Explains a finding that the displayed trace does not show. */
+  readonly explanation?: readonly string[] | undefined
+}
+
+/** @param failure the explanation of a finding that is at none of the displayed steps */
+const header = (report: PageReport, failure?: Markup): Markup => {
+  const { counts, lines, hasHeading = true, severity = lines[0]?.severity } = report
   const texts = lines.map(showVerdictLine)
-  const verdict = (line: VerdictLine): Markup =>
+  const verdict = (line: VerdictLine, k: number): Markup =>
     element(
-      line === first ? 'h1' : 'p',
+      hasHeading && k === 0 ? 'h1' : 'p',
       { class: `verdict ${line.severity}` },
       showVerdictLine(line),
     )
   return element(
     'header',
     { class: severity },
-    ...(counts === undefined ? [] : [element(first ? 'p' : 'h1', { class: 'counts' }, counts)]),
+    ...(counts === undefined
+      ? []
+      : [element(hasHeading ? 'p' : 'h1', { class: 'counts' }, counts)]),
     ...lines.filter((line, k) => texts.indexOf(showVerdictLine(line)) === k).map(verdict),
     ...(failure === undefined ? [] : [failure]),
   )
 }
+
+const preformatted = (lines: readonly string[]): Markup => element('pre', {}, textOf(lines))
 
 const footer = (trace: ReportedRun, recent: RecentHistory, text: readonly string[]): Markup => {
   const omitted = trace.safety.events - recent.steps.length
@@ -165,33 +178,58 @@ const footer = (trace: ReportedRun, recent: RecentHistory, text: readonly string
     LEGEND,
   ]
   const summary = element('summary', {}, 'Full report')
-  const details = element('details', {}, summary, element('pre', {}, textOf(text)))
+  const details = element('details', {}, summary, preformatted(text))
   return element('footer', {}, ...notes.map((note) => element('p', {}, note)), details)
 }
 
-/** Returns the complete HTML document that shows the summary of a check, and one run's recent steps. */
-export const runPage = (
+const documentOf = ({ title, lines }: PageReport, style: Markup, ...parts: readonly Markup[]) => {
+  const shown = title ?? lines.map(showVerdictLine)[0] ?? ''
+  const html = element('html', { lang: 'en' }, head(shown, style), element('body', {}, ...parts))
+  return `<!doctype html>\n${html.markup}\n`
+}
+
+/** Returns the complete HTML document for a report that has no run to show. */
+export const textPage = (report: PageReport): string =>
+  documentOf(report, TEXT_STYLE, header(report), element('footer', {}, preformatted(report.text)))
+
+/** Returns the complete HTML document that shows a report and one run's recent steps. */
+export const stepsPage = (
   trace: ReportedRun,
   recent: RecentHistory,
-  summary: FirstScreen,
+  report: PageReport,
 ): string => {
-  const outcome = outcomeOf(trace, true)
-  const title = summary.counts ?? `${showPlace(outcome)}: ${outcome.headline}`
   const labeled = { ...recent, labelOf: createLabeler(recent.servers) }
   const marked = markSteps(trace, recent)
   const failure = explainFailure(trace)
-  const body = element(
-    'body',
-    {},
-    header(trace, summary, marked.failing === undefined ? failure : undefined),
+  const unmarked = marked.failing === undefined ? failure : undefined
+  return documentOf(
+    report,
+    styleFor(recent.steps.length, chartWidth(recent.servers.length)),
+    header(report, report.explanation ? preformatted(report.explanation) : unmarked),
     element(
       'main',
       {},
       lanes(labeled),
       chart(recent, marked),
       steps(labeled, marked, failure),
-      footer(trace, recent, outcome.text),
+      footer(trace, recent, report.text),
     ),
   )
-  return `<!doctype html>\n${element('html', { lang: 'en' }, head(title, recent), body).markup}\n`
+}
+
+/** Returns the page that shows the summary of a check, the other verdicts of one run, and its recent steps. */
+export const runPage = (
+  trace: ReportedRun,
+  recent: RecentHistory,
+  { severity, counts, first, notices, ignored }: FirstScreen,
+): string => {
+  const outcome = outcomeOf(trace, true)
+  return stepsPage(trace, recent, {
+    severity,
+    counts,
+    lines: [first ?? [], ignored, notices, verdictLinesOf(trace)].flat(),
+    hasHeading: first !== undefined,
+    title: counts ?? `${showPlace(outcome)}: ${outcome.headline}`,
+    text: outcome.text,
+  })
 }

@@ -130,3 +130,8 @@ const selection = (steps: number): string =>
 export const styleFor = (steps: number, width: number): Markup => ({
   markup: `<style>${COLORS}${LAYOUT}${rows(width)}${narrowRows(width)}${PANEL}\n${selection(steps)}\n</style>`,
 })
+
+/** The `<style>` element for a page without steps. */
+export const TEXT_STYLE: Markup = {
+  markup: `<style>${COLORS}${LAYOUT}\nbody { width: auto; height: auto }\n</style>`,
+}

@@ -5,7 +5,8 @@ import {
   type GalleryBug,
   type GalleryFinding,
   type GallerySubject,
-  testForBugs,
+  createMasking,
+  findBug,
 } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { abortRun } from '../../../src/fuzz/gallery/GalleryCluster.ts'
 import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
@@ -70,7 +71,8 @@ export const coreSubject = (
 /** Returns the findings of the given gallery tests. */
 export const findingsOf = async (bugs: readonly GalleryBug[], subject: GallerySubject) => {
   const findings: GalleryFinding[] = []
-  for await (const finding of testForBugs(bugs, subject)) findings.push(finding)
+  const mask = createMasking(bugs)
+  for (const bug of bugs) findings.push(mask(await findBug(bug, subject)))
   return findings
 }
 

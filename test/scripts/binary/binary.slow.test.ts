@@ -28,6 +28,7 @@ test.before(async (t) => {
 
 test('the standalone executable gives the same results as the npm package', async (t) => {
   const program = 'build/binary/raft-conformance'
+  const adapter = `'${process.execPath}' examples/adapters/raft.mjs`
   const commands = [
     [1, 'check', 'traces/examples/old-term-committed.ndjson'],
     [0, 'check', 'traces/examples/follower-commits-rightly.ndjson'],
@@ -35,6 +36,7 @@ test('the standalone executable gives the same results as the npm package', asyn
     [1, 'explore', 'test/tla/explore/models/Jugs.cfg'],
     [0, 'conform', 'TwoLearners'],
     [0, 'generate', '--steps', '20'],
+    [0, 'fuzz', '--adapter', adapter, '--jobs', '2', '--only', 'search', '--runs', '1'],
   ] as const
   for (const [status, ...args] of commands) {
     const binary = run(program, args)
