@@ -58,7 +58,7 @@ interface Appended {
   readonly at: TraceLocation
 }
 
-/** What a server's lines have shown of its appends. */
+/** The appends of one server, as far as its lines show them. */
 interface Appends {
   /** The latest log length that a line has shown. */
   length: number | undefined
