@@ -47,7 +47,7 @@ test('MatchIndexDecreases passes with a benign deviation', async (t) => {
   t.regex(detail, /benign: .*match-index-lowered/)
 })
 
-test('of the mutants that only apply entries or respond incorrectly, traces reveal three', async (t) => {
+test('of the mutants that only apply entries or respond incorrectly, traces reveal four', async (t) => {
   const applying = mutants.filter((mutant) => mutant.affectsOnlyApplication === true)
   t.is(applying.length, 9)
   const killed: Record<string, string> = {}
@@ -58,6 +58,7 @@ test('of the mutants that only apply entries or respond incorrectly, traces reve
   t.deepEqual(killed, {
     AlwaysAppliesFirstEntry: 'violates StateMachineDigest',
     AppliesWithPreviousIndex: 'violates StateMachineDigest',
+    AppliesTwice: 'violates SucceededCommandCommitted',
     ServesReadsAtRoundStart: 'deviates (ServeRead.unconfirmed)',
   })
 })

@@ -112,10 +112,17 @@ const filesIn = (directory: string, suffix = '.ndjson'): readonly string[] =>
 
 const nameOf = (file: string): string => basename(file).replace(/\.\w+$/, '')
 
-const generated = (name: string, isBuggy: boolean, trace: HeaderAndLines): CorpusRun => ({
+/** The styles split and join steps, and none of them says where the results of commands belong. */
+const withoutResults = ({ results: _results, ...line }: TraceLine): TraceLine => line
+
+const generated = (
+  name: string,
+  isBuggy: boolean,
+  [header, ...lines]: HeaderAndLines,
+): CorpusRun => ({
   name,
   isBuggy,
-  run: expand(trace, true),
+  run: expand([header, ...lines.map(withoutResults)], true),
 })
 
 const scenario = (file: string): CorpusRun => {
