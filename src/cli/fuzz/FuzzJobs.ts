@@ -26,7 +26,7 @@ const TASKS_PER_JOB = 2
  * The time for which the jobs stay in the main process, unless they are to search. A new process spends its first
  * seconds compiling the checker, so short work is faster if one process checks while the other adapters respond.
  */
-const SHORT_WORK_MS = 3000
+const SHORT_WORK_MS = 5000
 
 /** Keeps each job supplied with tasks from the time that it is ready. */
 const createFeeder = () => {

@@ -52,7 +52,8 @@ export const joinParent: Io['joinParent'] = (onMessage) => {
   const groups = new Set<number>()
   process.on('message', (posted: { readonly message?: unknown }) => {
     if ('message' in posted) onMessage(posted.message)
-    else if (process.connected) process.disconnect()
+    // Node throws if the channel closes while it delivers the messages that arrived during start-up.
+    else setImmediate(() => process.connected && process.disconnect())
   })
   return {
     send: (message) => post({ message }),

@@ -1,5 +1,5 @@
 /** Tests that the real processes of `fuzz --jobs` end with it, and leave their findings behind. */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -56,6 +56,13 @@ const startSearch = async (t: ExecutionContext) => {
   }
   return { fuzz, job: Number(parents.find((pid) => pid !== fuzz.pid)), saved, ended }
 }
+
+test.serial('a job that is dismissed while it starts exits quietly', (t) => {
+  const args = 'build/src/cli/bin.js fuzz --jobs 2 --adapter false'.split(' ')
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+  t.is(status, 2)
+  t.regex(stderr, /^the adapter failed: .*\n {2}request: .*\n$/)
+})
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
   test.serial(`${signal} ends every job and adapter`, async (t) => {
