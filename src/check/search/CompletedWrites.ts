@@ -42,6 +42,15 @@ const mayReceiveTruncation = ({ context, line }: LineSearch): boolean => {
   return received.type === undefined || TRUNCATING_REQUESTS.includes(received.type)
 }
 
+/**
+ * Returns true if a line that receives no message shows that the oldest write of a large batch is still pending.
+ * Completing that write copies the list of the others, which would make a batch of unnamed steps quadratic.
+ */
+export const rulesOutWrite = (search: LineSearch, { view }: SearchNode): boolean =>
+  view.stored.length > 1 &&
+  isLargeBatch(search, view.stored.length - 1) &&
+  lastIncluded(view) + durableLengthAt(view.stored, 2) > maxDurableIndex(search, false)
+
 /** Returns true if the line names a restart, or receives no message and may hide a restart. */
 export const mayRestart = ({ line, tolerates }: LineSearch, { view }: SearchNode): boolean => {
   const names = namesOf(line)

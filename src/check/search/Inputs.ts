@@ -9,6 +9,7 @@ import { isSend } from '../../trace/RaftTrace.ts'
 import { type InputName, isPossible } from '../../mapping/Correspondence.ts'
 import { applyEntries, takeSnapshot } from './AppliedEntries.ts'
 import { clientRequest, lastIndexAfter, sessionRequest } from './ClientRequests.ts'
+import { rulesOutWrite } from './CompletedWrites.ts'
 import { attemptWithArguments } from './Arguments.ts'
 import {
   advanceCommitIndex,
@@ -166,6 +167,7 @@ export const anyInput: SearchMove = (search, node) => [
   ...chain(allowedInputs(search.context.options), (name) => {
     if (isUnlikelyInput(search, node, name)) return []
     if (name === 'Restart' && rulesOutRestart(search, node)) return []
+    if (name === 'CompleteWrite' && rulesOutWrite(search, node)) return []
     if (inputTraits[name].triedOn === 'any server')
       return takeNamedAction(search, node, name, undefined)
     return isLeader(node) ? takeLeaderInput(search, node, name) : []
