@@ -154,6 +154,8 @@ const fuzzWorkloads: readonly BenchWorkload[] = [
   },
   {
     name: 'fuzz --jobs 2, gallery and crashes',
+    // The example adapter cannot crash during a step, so the result is inconclusive.
+    code: 3,
     prepare: (bench) => fuzzing(bench, '', '--jobs=2', '--only=gallery,crashes'),
   },
   {
