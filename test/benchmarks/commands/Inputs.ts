@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { runOrThrow } from '../../../scripts/running/Process.ts'
-import { batchText, batchTrace, GROUP_COMMIT } from '../../check/batches/BatchShapes.ts'
+import { type BatchRun, batchText, batchTrace } from '../../check/batches/BatchShapes.ts'
 import { CLI } from './Measure.ts'
 
 /** Where and how large to make the input of one measurement. */
@@ -51,11 +51,10 @@ export const generatedTrace = async (bench: Bench): Promise<string> => {
   return file
 }
 
-/** Writes a run that appends, commits and applies `size` commands in one step each. A faulty one commits too many. */
-export const groupCommitTrace = ({ directory, size }: Bench, isFaulty: boolean): string => {
+/** Writes a run with a batch of `size` commands. */
+export const batchFile = ({ directory, size }: Bench, run: Omit<BatchRun, 'size'>): string => {
   const file = join(directory, 'batch.ndjson')
-  const run = { shape: GROUP_COMMIT, size, options: [], omitted: [], isFaulty }
-  writeFileSync(file, batchText(batchTrace(run)))
+  writeFileSync(file, batchText(batchTrace({ ...run, size })))
   return file
 }
 

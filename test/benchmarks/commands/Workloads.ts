@@ -2,12 +2,13 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { shellQuote } from '../../../src/cli/shellQuote.ts'
+import { GROUP_COMMIT, MANY_REQUESTS } from '../../check/batches/BatchShapes.ts'
 import {
+  batchFile,
   type Bench,
   channelModel,
   etcdLog,
   generatedTrace,
-  groupCommitTrace,
   simulatedTrace,
   suite,
   traceEndingWith,
@@ -84,8 +85,26 @@ const checkWorkloads: readonly BenchWorkload[] = [
     name: isFaulty ? 'check, batch, failing' : 'check, batch',
     size: [500, 'commands per step'],
     code: Number(isFaulty),
-    prepare: (bench) => command('check', groupCommitTrace(bench, isFaulty)),
+    prepare: (bench) =>
+      command(
+        'check',
+        batchFile(bench, { shape: GROUP_COMMIT, options: [], omitted: [], isFaulty }),
+      ),
   })),
+  {
+    name: 'check, pending writes without actions',
+    size: [300, 'writes'],
+    prepare: (bench) =>
+      command(
+        'check',
+        batchFile(bench, {
+          shape: MANY_REQUESTS,
+          options: ['Compaction'],
+          omitted: ['action'],
+          isFaulty: false,
+        }),
+      ),
+  },
   {
     name: 'check, suite',
     size: [30, 'runs'],

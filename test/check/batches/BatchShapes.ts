@@ -69,24 +69,26 @@ export const GROUP_COMMIT: BatchShape = {
   },
 }
 
+export const MANY_REQUESTS: BatchShape = {
+  needs: ['AsynchronousStorage'],
+  script: (cluster, size, isFaulty) => {
+    for (let k = 1; k <= size; k++) {
+      addCommands(cluster, 's1', 1)
+      const request = requestOf(cluster, TO_S2, cluster.servers.s2.log.length)
+      logStep(cluster, 's1', 'ClientRequest', { sent: [request] })
+      const message =
+        isFaulty && k === size
+          ? responseTo(request, cluster.servers.s2.log.length)
+          : replicate(cluster, request)
+      if (k < size) logStep(cluster, 's1', 'HandleAppendEntriesResponse', { message })
+      else commitAll(cluster, message)
+    }
+  },
+}
+
 export const BATCH_SHAPES: Readonly<Record<string, BatchShape>> = {
   'one step commits a batch': GROUP_COMMIT,
-  'one step commits many requests': {
-    needs: ['AsynchronousStorage'],
-    script: (cluster, size, isFaulty) => {
-      for (let k = 1; k <= size; k++) {
-        addCommands(cluster, 's1', 1)
-        const request = requestOf(cluster, TO_S2, cluster.servers.s2.log.length)
-        logStep(cluster, 's1', 'ClientRequest', { sent: [request] })
-        const message =
-          isFaulty && k === size
-            ? responseTo(request, cluster.servers.s2.log.length)
-            : replicate(cluster, request)
-        if (k < size) logStep(cluster, 's1', 'HandleAppendEntriesResponse', { message })
-        else commitAll(cluster, message)
-      }
-    },
-  },
+  'one step commits many requests': MANY_REQUESTS,
   'one sync of a follower writes many requests': {
     needs: ['AsynchronousStorage', 'Pipelining', 'ConflictHint'],
     script: (cluster, size, isFaulty) => {
