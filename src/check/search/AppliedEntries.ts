@@ -3,7 +3,7 @@ import { type FunctionValue, prefix } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
-import { everyIndex, indexesToTry, isLargeBatch } from './Batches.ts'
+import { everyIndex, hiddenIndexes, indexesToTry, isLargeBatch } from './Batches.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { chain, commitEachIndex, isLeader, isListedTwice, type SearchMove } from './Moves.ts'
@@ -94,9 +94,8 @@ const snapshotEnds = (search: LineSearch, node: SearchNode): readonly number[] =
   if (!isLargeBatch(search, last + 1 - first)) return everyIndex(first, last)
   const { lastApplied, commitIndex = last } = line.state ?? {}
   const highest = Math.min(last, lastApplied ?? commitIndex)
-  // A mere guess at every index would leave a possible state for each entry.
   return namesOf(line).length === 0
-    ? indexesToTry(search, node, first, highest)
+    ? hiddenIndexes(search, node, first, highest)
     : everyIndex(first, Math.max(first, highest))
 }
 

@@ -3,10 +3,11 @@
  * one entry at a time, and can commit any index. Combining every commit with every write and every input would
  * take at least quadratic time, so within a large batch, the search stops only at *notable* indexes.
  *
- * This loses no match. A higher index enables every action that a lower one does, so an index in between
- * matters only if the step leaves it in a variable or a message, and a logged value makes it notable. An unlogged
- * value either can still be reached on a later line, or makes the search try every index.
+ * A higher index enables every action that a lower one does, so an index in between matters only if the step
+ * leaves it in a variable or a message, and a logged value makes it notable. An unlogged value either can still
+ * be reached on a later line, or makes the search try every index. Only `hiddenIndexes` can lose a match.
  */
+import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
@@ -22,6 +23,12 @@ const SMALL_BATCH = 32
 export const isLargeBatch = ({ context }: LineSearch, size: number): boolean =>
   size > SMALL_BATCH || context.skipsInSmallBatches
 
+/** Returns the index after which a whole log must start, if the line also shows where it ends. */
+const impliedSnapshotIndex = ({ log, ...state }: ObservedState): number | undefined => {
+  const last = observedLastIndex(state)
+  return log === undefined || last === undefined ? undefined : last - log.length
+}
+
 /** Returns the log indexes that a line shows. */
 const loggedIndexes = (line: TraceLine, covered: number): readonly (number | undefined)[] => {
   const { state = {}, args, message = {}, sent = [] } = line
@@ -32,6 +39,7 @@ const loggedIndexes = (line: TraceLine, covered: number): readonly (number | und
     state.readIndex,
     state.snapshot?.lastIncludedIndex,
     observedLastIndex(state, covered),
+    impliedSnapshotIndex(state),
     args?.N,
     ...[message, ...sent].flatMap((m) => [m.leaderCommit, m.matchIndex, m.lastIncludedIndex]),
   ]
@@ -80,17 +88,46 @@ export const indexesToTry = (
     ? [...notableIndexes(search, node, first - 1).filter((index) => index < last), last]
     : everyIndex(first, last)
 
+/** Each value of a hidden variable is a possible state, so more values than this would only reach a limit slowly. */
+const MAX_HIDDEN_VALUES = 1000
+
 /**
- * Returns true if a leader's step can depend on a commitIndex that neither the line shows nor a later line can
- * reach. For example, a deposed leader keeps its commitIndex, but can commit no more.
+ * Returns the values to try for an unlogged readIndex or snapshot, which only a later line can refute. Once a line
+ * has exceeded a limit, these are only the notable indexes. A later line that shows a skipped snapshot is a benign
+ * deviation, and one that shows a skipped readIndex is inconclusive (`CurrentSearch.ts`).
  */
-export const hidesCommit = ({ line }: LineSearch): boolean => {
-  const { action, actions = [], state, sent } = line
-  if (state?.commitIndex === undefined) return action !== 'CompleteWrite'
+export const hiddenIndexes = (
+  search: LineSearch,
+  node: SearchNode,
+  first: number,
+  last: number,
+): readonly number[] => {
+  if (search.context.skipsInSmallBatches) return indexesToTry(search, node, first, last)
+  if (last - first < MAX_HIDDEN_VALUES) return everyIndex(first, last)
+  search.budget.left = 0
+  return []
+}
+
+/** Returns true if the step may begin a read round, which records a commitIndex that the line does not show. */
+export const hidesReadIndex = ({ context, line }: LineSearch): boolean => {
+  if (!context.options.ReadIndex || line.state?.readIndex !== undefined) return false
+  const names = namesOf(line)
+  return names.length === 0 ? line.message === undefined : names.includes('BeginReadRound')
+}
+
+/**
+ * Returns the lowest commitIndex that can matter although neither the line shows it nor a later line can reach it,
+ * or Infinity if there is none. For example, a deposed leader keeps its commitIndex, but can commit no more.
+ */
+export const lowestHiddenCommit = ({ line }: LineSearch): number => {
+  const { action, actions = [], state = {}, sent } = line
   const commitsTwice =
     actions.indexOf('AdvanceCommitIndex') < actions.lastIndexOf('AdvanceCommitIndex')
   const mayHideLeaderCommit =
     sent?.some((m) => m.type === 'AppendEntriesRequest' && m.leaderCommit === undefined) ??
     namesOf(line).includes('AppendEntries')
-  return commitsTwice && mayHideLeaderCommit
+  if (commitsTwice && mayHideLeaderCommit) return 0
+  if (state.commitIndex !== undefined || action === 'CompleteWrite') return Infinity
+  const announced = (sent ?? []).map(({ leaderCommit = 0 }) => leaderCommit)
+  return Math.max(state.lastApplied ?? 0, ...announced)
 }

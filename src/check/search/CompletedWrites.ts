@@ -9,7 +9,7 @@ import {
   storedFrom,
 } from '../observed/PendingWrites.ts'
 import { durableIndex, lastIncluded } from '../observed/ServerView.ts'
-import { hidesCommit, isLargeBatch, notableIndexes } from './Batches.ts'
+import { hidesReadIndex, isLargeBatch, lowestHiddenCommit, notableIndexes } from './Batches.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { isLeader, isListedTwice, type SearchMove } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
@@ -80,7 +80,9 @@ const needsEveryWrite = (search: LineSearch, node: SearchNode): boolean => {
   if (hidesRecoveredLog(search, node)) return true
   if (search.line.state?.durableIndex !== undefined) return false
   if (isListedTwice(search, 'CompleteWrite')) return true
-  return isLeader(node) ? hidesCommit(search) : hidesMatchIndex(search)
+  if (!isLeader(node)) return hidesMatchIndex(search)
+  if (hidesReadIndex(search) && !search.context.skipsInSmallBatches) return true
+  return durableIndex(node.view) >= lowestHiddenCommit(search)
 }
 
 /** Returns the first position after `from` that stores a notable index, or is next to a truncation. */

@@ -35,7 +35,7 @@ const searchOnce = (
  * Searches for paths that match a line, starting from the server's possible states. A small batch can exceed the
  * limits too, if the line names no action, so the search then skips ahead in batches of every size.
  */
-export const search: typeof searchOnce = (checkerState, line, tolerates) => {
+const searchWithinLimits: typeof searchOnce = (checkerState, line, tolerates) => {
   const { context, limits, lookaheadCache } = checkerState
   const found = searchOnce(checkerState, line, tolerates)
   const isDecided =
@@ -48,4 +48,32 @@ export const search: typeof searchOnce = (checkerState, line, tolerates) => {
   // Deviations are rare, so they are no reason to shorten the reports on later lines.
   if (tolerates !== 'nothing') context.undo.assign(context, 'skipsInSmallBatches', false)
   return retried
+}
+
+/**
+ * Returns true if a line fails only because its readIndex is one that the search may have skipped. For example, a
+ * leader commits 5,000 entries on the line that begins a read round, and only its next line shows readIndex.
+ */
+const showsSkippedReadIndex = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  tolerates: Tolerance,
+): boolean => {
+  const { readIndex = 0, ...state } = line.state ?? {}
+  return (
+    readIndex > 0 &&
+    searchOnce(checkerState, { ...line, state }, tolerates).nodes.some(
+      ({ view }) =>
+        view.readIndex > 0 && view.readIndex < readIndex && readIndex < view.commitIndex,
+    )
+  )
+}
+
+/** Like `searchWithinLimits`, but counts a failure that skipping may have caused as reaching the limit. */
+export const search: typeof searchOnce = (checkerState, line, tolerates) => {
+  const found = searchWithinLimits(checkerState, line, tolerates)
+  const mayHaveSkipped = found.nodes.length === 0 && checkerState.context.skipsInSmallBatches
+  return mayHaveSkipped && showsSkippedReadIndex(checkerState, line, tolerates)
+    ? { ...found, limitReached: true }
+    : found
 }

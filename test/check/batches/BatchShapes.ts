@@ -254,7 +254,7 @@ export const BATCH_SHAPES: Readonly<Record<string, BatchShape>> = {
 }
 
 /** The fields that a trace can omit. */
-type UnloggedKey = 'action' | 'sent' | 'logTail' | 'lastApplied' | 'durableIndex'
+type UnloggedKey = 'action' | 'sent' | 'logTail' | 'commitIndex' | 'lastApplied' | 'durableIndex'
 
 const without = (line: TraceLine, omitted: readonly string[]): TraceLine => {
   const keep = <A extends object>(fields: A, names: readonly string[]) =>
