@@ -92,7 +92,7 @@ const lazyQueue = <A>(source: Iterable<A>) => {
   }
 }
 
-/** Limits the outcomes that wait in memory behind a slow task. */
+/** Limits the outcomes that wait in memory for a slow task to finish. */
 const MAX_TASKS_AHEAD = 512
 
 /**

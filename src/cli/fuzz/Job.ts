@@ -13,7 +13,7 @@ import type { InitRequest } from '../../trace/Adapter.ts'
 import type { ProgramCopy } from '../io/Io.ts'
 import { type JobMessage, type JobRequest, STOP_SEARCH } from './JobServer.ts'
 
-/** Takes the place of an adapter's failure if the process of a job has died. */
+/** Replaces an adapter's failure if the process of a job has died. */
 interface LostJob extends AdapterFailure {
   readonly isLostJob: true
 }
