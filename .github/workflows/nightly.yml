@@ -51,7 +51,7 @@ jobs:
           - npm run verify -- soak
           - npm run verify -- recovery
           - npm run verify -- bench
-          - npm run verify -- bench --scale 20 --seconds 0 simulated
+          - npm run verify -- bench --scale 20 simulated
           - npm run verify -- network
           - npm run verify -- libraries --stepped --runs 50 --seed 1
     steps:

@@ -14,7 +14,7 @@ import {
   traceEndingWith,
 } from './Inputs.ts'
 import { CLI } from './Measure.ts'
-import { variants, writeVariant } from './Variants.ts'
+import { type Variant, variants, writeVariant } from './Variants.ts'
 
 /** Returns the arguments with which Node does the work in a checkout. It may write to the new path `out`. */
 export type Invocation = (checkout: string, out: string) => readonly string[]
@@ -56,20 +56,23 @@ const EXTENSIONS = [
   '--reconfig-rate=1',
 ]
 
+/** A variant that limits its lines has one size, because ten times the lines would be a hundred times the input. */
+const variantWorkload = (variant: Variant): BenchWorkload => ({
+  name: `check, simulated, ${variant.name}`,
+  ...(variant.maxLines === undefined && { size: LINES }),
+  prepare: async (bench) => {
+    const trace = await simulatedTrace({ ...bench, size: variant.maxLines ?? bench.size })
+    return command('check', '--strict', ...(await writeVariant(trace, bench.directory, variant)))
+  },
+})
+
 const checkWorkloads: readonly BenchWorkload[] = [
   {
     name: 'check, short',
     size: [25, 'lines'],
     prepare: async (bench) => command('check', await simulatedTrace(bench, '--servers=3')),
   },
-  ...variants.map((variant): BenchWorkload => ({
-    name: `check, simulated, ${variant.name}`,
-    size: LINES,
-    prepare: async (bench) => {
-      const files = await writeVariant(await simulatedTrace(bench), bench.directory, variant)
-      return command('check', '--strict', ...files)
-    },
-  })),
+  ...variants.map(variantWorkload),
   {
     name: 'check, extensions',
     size: LINES,
