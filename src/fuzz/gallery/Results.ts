@@ -37,8 +37,11 @@ interface WaitingCommand {
   readonly index: Index
 }
 
+/** Returns the submitted commands with a result of this kind. Under other names, a wrong result would go unnoticed. */
 const reported = (c: GalleryCluster, kind: keyof CommandResults): readonly string[] =>
-  c.steps.flatMap(({ results }) => results?.[kind] ?? [])
+  c.steps
+    .flatMap(({ results }) => results?.[kind] ?? [])
+    .filter((command) => c.inputs.some(({ args }) => args?.v === command))
 
 const hasSucceeded = (c: GalleryCluster, commands: readonly WaitingCommand[]): boolean =>
   commands.some(({ value }) => reported(c, 'succeeded').includes(value))

@@ -96,3 +96,15 @@ test('an adapter that reports only failures is tested for wrong ones', async (t)
     'affected',
   ])
 })
+
+test('results under other names than the commands do not pass a test', async (t) => {
+  const { begin, ask } = answering(answerIf('failed', ({ state }) => state.role !== 'Leader'))
+  const rename = (commands: readonly string[] = []) => commands.map((each) => `cmd:${each}`)
+  const renaming: typeof ask = async (input) => {
+    const response = await ask(input)
+    if (!('state' in response)) return response
+    const { succeeded, failed } = response.results ?? {}
+    return { ...response, results: { succeeded: rename(succeeded), failed: rename(failed) } }
+  }
+  t.deepEqual(await outcomesFor({ begin, ask: renaming }, 'FailureOnSteppingDown'), [NO_RESULTS])
+})
