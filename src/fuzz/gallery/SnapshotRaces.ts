@@ -15,6 +15,7 @@ import {
   hasLogOf,
   intercept,
   lastIndexOf,
+  snapshotIndexOf,
   tryInput,
 } from './GalleryCluster.ts'
 import { offerHeartbeats } from './Heartbeats.ts'
@@ -74,14 +75,14 @@ const finishApplying = async (c: GalleryCluster): Promise<void> => {
 }
 
 /**
- * Compares the state machine of s3 with those of s1 and s2 at the same lastApplied. Returns whether they differ, for
- * each step of s3 since the given one that can be compared and that has applied the entry at `index`.
+ * Compares the state machine of `subject` with those of the other servers, except s3, at the same lastApplied. Returns
+ * whether they differ, for each of its steps since the given one that can be compared and has applied entry `index`.
  */
-const compareMachines = (c: GalleryCluster, since: number, index: Index): readonly boolean[] => {
-  const others = c.steps.filter(({ server }) => server !== 's3')
-  const differences = c.steps.slice(since).flatMap((step) => {
+const findDifferences = (c: GalleryCluster, subject: ServerId, since: number, index: Index) => {
+  const others = c.steps.filter(({ server }) => server !== subject && server !== 's3')
+  return c.steps.slice(since).flatMap((step) => {
     const { lastApplied = 0 } = step.state
-    if (step.server !== 's3' || lastApplied < index) return []
+    if (step.server !== subject || lastApplied < index) return []
     const pairs = others
       .filter(({ state }) => state.lastApplied === lastApplied)
       .flatMap((other) => [
@@ -91,6 +92,11 @@ const compareMachines = (c: GalleryCluster, since: number, index: Index): readon
       .filter((pair) => !pair.includes(undefined))
     return pairs.length > 0 ? pairs.some(([a, b]) => a !== b) : []
   })
+}
+
+/** Returns the differences of s3. Aborts the run if none of its steps can be compared. */
+const compareMachines = (c: GalleryCluster, since: number, index: Index): readonly boolean[] => {
+  const differences = findDifferences(c, 's3', since, index)
   assume(
     differences.length > 0,
     'the test needs s3 to install a snapshot, and to report lastApplied with "digest" or "executed"',
@@ -122,6 +128,13 @@ const installsWrongContents = async (c: GalleryCluster): Promise<boolean> => {
   await deliver(c, chunk)
   await finishApplying(c)
   return compareMachines(c, since, index)[0] === true
+}
+
+/** Restarts s1, and returns true if it recovers other contents. A leader that sends snapshots on demand never sends this one. */
+const recoversWrongContents = async (c: GalleryCluster): Promise<boolean> => {
+  const [since, index] = [c.steps.length, snapshotIndexOf(c, 's1')]
+  await tryInput(c, { server: 's1', action: 'Restart' })
+  return findDifferences(c, 's1', since, index)[0] === true
 }
 
 /**
@@ -156,7 +169,7 @@ export const snapshotRaceBugs: readonly GalleryBug[] = [
     section: 'D 5.1',
     seenIn: 'etcd-io/etcd#4061',
     symptom:
-      'a follower that installs a snapshot does not get the state machine as of the snapshot’s last index',
+      'a server that installs or recovers a snapshot does not get the state machine as of the snapshot’s last index',
     optionSets,
     run: async (c) => {
       await start(c)
@@ -171,7 +184,7 @@ export const snapshotRaceBugs: readonly GalleryBug[] = [
       // Then it also takes the snapshot while lastApplied trails commitIndex.
       c.slowToApply.add('s1')
       await outgrowLog(c, ['s1', 's3'], () => commitWhileApplying(c))
-      return installsWrongContents(c)
+      return (await installsWrongContents(c)) || recoversWrongContents(c)
     },
   },
   {

@@ -3,6 +3,7 @@ import { mapStep } from '../../../scripts/mutants/Patch.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { InstallSnapshot, TakeSnapshot } from '../../../src/raft/Compaction.ts'
 import type { Constants } from '../../../src/raft/Constants.ts'
+import { persist } from '../../../src/raft/Effect.ts'
 import { entryAt, termAt } from '../../../src/raft/Log.ts'
 import type { Server, Snapshot } from '../../../src/raft/Server.ts'
 import { applied } from '../../../src/raft/StateMachine.ts'
@@ -26,8 +27,12 @@ const snapshotAt = (s: Server, index: number, machine = s.machine): Snapshot => 
 })
 
 /** Returns the outcome for a leader that makes the snapshot for a follower on demand, and sends it in one message. */
-const outcomeOnDemand = (make: (constants: Constants, s: Server) => Snapshot) => {
+const outcomeOnDemand = (
+  make: (constants: Constants, s: Server) => Snapshot,
+  others: Rules = {},
+) => {
   const rules: Rules = {
+    ...others,
     InstallSnapshot: (constants, s, argument) =>
       mapStep(InstallSnapshot, (step) => ({ ...step, server: s }))(
         constants,
@@ -51,12 +56,14 @@ test('a snapshot that is made on demand must have the index of its contents', as
 
 test('a leader that stores a snapshot with entries that it has yet to apply is affected', async (t) => {
   const rules: Rules = {
-    TakeSnapshot: mapStep(TakeSnapshot, ({ server, effects }, before, _argument, constants) => {
+    TakeSnapshot: mapStep(TakeSnapshot, ({ server }, before, _argument, constants) => {
       const snapshot = { ...server.snapshot, machine: machineAtCommit(constants, before) }
-      return { server: { ...server, snapshot }, effects }
+      return { server: { ...server, snapshot }, effects: [persist({ snapshot })] }
     }),
   }
   t.deepEqual(await outcomesFor(coreSubject({ rules }), BUG), ['affected'])
+  // If the follower gets a correct snapshot instead, only a restart shows the stored one.
+  t.deepEqual(await outcomeOnDemand((_, s) => snapshotAt(s, s.lastApplied), rules), ['affected'])
 })
 
 test('an adapter that does not show its state machine is not tested', async (t) => {
