@@ -30,6 +30,14 @@ const resultsIn = ({ results }: StepResponse): Pick<TraceLine, 'results'> | unde
     ? { results }
     : undefined
 
+/** Removes a request's own command from the failures. In a trace, it would pass for the result of an earlier attempt. */
+const withoutRefusal = ({ args }: AdapterInput, response: StepResponse): StepResponse => {
+  const { results } = response
+  const position = results?.failed?.findIndex((command) => command === args?.v)
+  const failed = results?.failed?.filter((_, k) => k !== position)
+  return failed ? { ...response, results: { ...results, failed } } : response
+}
+
 /** @param isRequired returns true if a server must act on an input */
 export const createStepLines = (
   view: ScheduleView,
@@ -43,7 +51,7 @@ export const createStepLines = (
     /** Stores the lasting effects of a withheld request. Returns their line, if it needs one. */
     observeWithheld: (input: AdapterInput, response: StepResponse): TraceLine | undefined => {
       const state = sideEffectsOf(view, input.server, response.state)
-      const results = resultsIn(response)
+      const results = resultsIn(withoutRefusal(input, response))
       if (state) observe(input, { state, sent: [] })
       // The server did not take the requested action, so the checker must infer what it did instead.
       return (state ?? results) && { server: input.server, ...(state && { state }), ...results }

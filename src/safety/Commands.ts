@@ -19,6 +19,7 @@ import {
 } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
+import { createRefusals, type Refusals } from './Refusals.ts'
 import { createWindow, WINDOW_SIZE } from './Window.ts'
 
 /** The entries of one term that hold the same command. */
@@ -42,8 +43,9 @@ export interface CommandIndex {
   readonly add: (step: MonitoredStep) => void
   /** Returns the entries of the command with this `hashOfText`. */
   readonly find: (hash: number) => KnownCommand | undefined
-  /** Returns true if a step with `args.v` is known to have left the leader's log as it was. */
-  readonly wasRefused: (step: MonitoredStep) => boolean
+  readonly refusals: Refusals
+  /** Returns true if any line of the server has named a request. */
+  readonly logsRequests: (server: string) => boolean
   /** Returns true if `server`, or by default any server, may have appended a command that is not indexed. */
   readonly mayLack: (server?: string) => boolean
 }
@@ -64,7 +66,7 @@ interface Appends {
   length: number | undefined
   /** The earliest term in which the server may have appended a command without showing its log since. */
   unshownInTerm: number | undefined
-  refusedAt: TraceLocation | undefined
+  logsRequests: boolean
 }
 
 /** Returns true for a line that names no input, and only tells what clients asked or were told. */
@@ -97,9 +99,10 @@ const mayHideRequest = ({ terms }: MonitorState, step: MonitoredStep): boolean =
 const createAppendLog = (monitor: MonitorState) => {
   const { logs } = monitor
   const appended = createWindow<Appended>()
+  const refusals = createRefusals()
   const servers = new Map<string, Appends>()
   for (const [id, { logLength: length }] of monitor.servers)
-    servers.set(id, { length, unshownInTerm: undefined, refusedAt: undefined })
+    servers.set(id, { length, unshownInTerm: undefined, logsRequests: false })
   const remember = (step: MonitoredStep, term: number, index: number): void => {
     const { line, actions, inputUnknown, at } = step
     const command = line.args?.v
@@ -112,17 +115,19 @@ const createAppendLog = (monitor: MonitorState) => {
     const { server, line, leaderTerm: term, actions } = step
     const own = servers.get(server.id) as Appends
     const { logLength: length } = server
+    const hasRequest = line.args?.v !== undefined || actions.some(isRequest)
+    own.logsRequests ||= hasRequest
     if (term !== undefined && length !== undefined) {
       if (length !== inheritedLength(logOf(logs, term))) noteOwnEntry(logs, term, length)
       if (own.unshownInTerm === undefined && own.length === length - 1) remember(step, term, length)
       if (own.unshownInTerm === term) own.unshownInTerm = undefined
-      if (own.length === length && line.args?.v !== undefined) own.refusedAt = step.at
+      if (own.length === length && hasRequest) refusals.add(step)
     } else if (step.restarts) {
       // No client waits any longer for an entry that the crash has hidden.
       own.unshownInTerm = undefined
-    } else if (line.args?.v !== undefined || actions.some(isRequest)) {
+    } else if (hasRequest) {
       if ((step.state.role ?? 'Leader') === 'Leader') own.unshownInTerm ??= server.minTerm
-      else own.refusedAt = step.at
+      else refusals.add(step)
     } else if (mayHideRequest(monitor, step)) own.unshownInTerm ??= server.minTerm
     own.length = length ?? own.length
   }
@@ -137,7 +142,7 @@ const createAppendLog = (monitor: MonitorState) => {
   }
   const forgottenThrough = (): number =>
     indexOfContent(Math.max(logs.contents.forgottenThrough(), appended.forgottenThrough()))
-  return { servers, add, contentAt, forgottenThrough }
+  return { servers, refusals, add, contentAt, forgottenThrough }
 }
 
 const addCopy = (command: KnownCommand, entry: EntryFact): void => {
@@ -196,7 +201,8 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       if (monitor.logged.results && logs.grown.size > 0) indexNewEntries()
     },
     find: commands.get,
-    wasRefused: ({ server, at }) => appends.servers.get(server.id)?.refusedAt === at,
+    refusals: appends.refusals,
+    logsRequests: (server) => appends.servers.get(server)?.logsRequests === true,
     mayLack: (server) => {
       const mayBe = (id: string | undefined): boolean => (server ?? id) === (id ?? server)
       return (

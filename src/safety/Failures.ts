@@ -1,12 +1,13 @@
 /** The rule that a command whose client was given a definite failure is never committed. */
 import { hashOfText } from '../trace/Digest.ts'
-import type { CommandCopies } from './Commands.ts'
+import { type CommandCopies, onlyConcernsClients } from './Commands.ts'
 import { fateOf, type WatchEnding } from './Fates.ts'
 import { check, locationOf, recordGap, type TraceLocation } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import type { EntryFact } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
+import { WINDOW_SIZE } from './Window.ts'
 
 const RULE = 'FailedCommandNotCommitted'
 
@@ -21,9 +22,12 @@ interface Candidates {
 
 interface ReportedFailure {
   readonly server: string
+  readonly hash: number
   /** The command, as a message shows it. */
   readonly shown: string
   readonly candidates: readonly [Candidates, ...Candidates[]]
+  /** True if the server has reported a success for one of the candidates. */
+  readonly followsSuccess: boolean
   readonly at: TraceLocation
 }
 
@@ -33,16 +37,20 @@ const unanswered = ({ entries, succeeded, failed }: CommandCopies): readonly Can
   return first && last && first.index <= last.index ? [{ first, last }] : []
 }
 
+const allOf = ({ entries }: CommandCopies): Candidates => ({
+  first: entries[0],
+  last: entries.at(-1) ?? entries[0],
+})
+
 /** Returns the terms in which the server has appended the command, or the reason that they are unknown. */
 const ownCopies = (
   { monitor, commands }: ResultContext,
   step: MonitoredStep,
-  command: string,
+  hash: number,
 ): readonly CommandCopies[] | CoverageGap => {
   const { id } = step.server
-  if (step.line.args?.v === command && commands.wasRefused(step)) return []
   if (commands.mayLack(id)) return 'unknownCommands'
-  const { byTerm = [], isPartial = false } = commands.find(hashOfText(command)) ?? {}
+  const { byTerm = [], isPartial = false } = commands.find(hash) ?? {}
   if (isPartial) return 'limit'
   const possible = byTerm.filter(
     ({ term }) => (leaderIn(monitor, term) ?? id) === id && term <= (step.term ?? Infinity),
@@ -53,10 +61,13 @@ const ownCopies = (
   return possible.every(isShown) ? possible : 'failureWithoutEntry'
 }
 
+const ADVICE =
+  'If the server only refused a retry, or its error leaves the outcome open, as a timeout does, do not list the command under "failed".'
+
 const decide = (context: ResultContext, failure: ReportedFailure, ending?: WatchEnding): void => {
   const { monitor, watch } = context
   const { findings, committed } = monitor
-  const { server, shown, candidates, at } = failure
+  const { server, shown, candidates, followsSuccess, at } = failure
   if (ending === 'limit') return recordGap(findings, [RULE], 'limit', at)
   const fates = candidates.map(({ last }) => fateOf(monitor, last))
   const open = candidates[fates.indexOf('open')]
@@ -65,38 +76,91 @@ const decide = (context: ResultContext, failure: ReportedFailure, ending?: Watch
   const isUncommitted = ({ first }: Candidates): boolean =>
     first.index > (committed?.index ?? 0) || fateOf(monitor, first) === 'lost'
   const holds = candidates.every(isUncommitted)
+  if (holds && followsSuccess) return recordGap(findings, [RULE], 'unconfirmedSuccess', at)
   if (!holds && fates.some((fate) => fate !== 'committed')) {
     const isRepeated = candidates.some(({ first }) => fateOf(monitor, first) === 'committed')
     return recordGap(findings, [RULE], isRepeated ? 'repeatedCommand' : 'ancestry', at)
   }
   const { last } = candidates.at(-1) ?? candidates[0]
   check(findings, RULE, holds, () => [
-    `${server} reported that the command ${shown} had failed, but its entry ${last.index} from term ${last.term} is committed.`,
+    `${server} reported that the command ${shown} had failed, but its entry ${last.index} from term ${last.term} is committed. ${ADVICE}`,
     last.at,
     at,
     committed?.at,
-    findings.at,
+    ending === 'decided' ? findings.at : at,
   ])
 }
 
-/** Checks a failure that a step reports, now or when a later line decides it. */
-export const checkFailure = (
+/** Returns a failure with the entries that it may be about, or the reason that they are unknown. */
+const identify = (
   context: ResultContext,
   step: MonitoredStep,
   command: string,
-): void => {
-  const { findings } = context.monitor
-  const own = ownCopies(context, step, command)
-  if (typeof own === 'string') return recordGap(findings, [RULE], own)
+): ReportedFailure | CoverageGap => {
+  const { commands } = context
+  const hash = hashOfText(command)
+  const own = ownCopies(context, step, hash)
+  if (typeof own === 'string') return own
   const waiting = own.filter((copies) => unanswered(copies).length > 0)
-  const [first, ...others] = waiting.flatMap(unanswered)
-  if (first === undefined) return recordGap(findings, [RULE], 'failureWithoutEntry')
+  // If each of its entries has a result, the server has answered a request twice, or has forwarded a retry. The
+  // failure is then false only if every entry with the command is committed, whichever server appended it.
+  const isExtra = waiting.length === 0 && own.length > 0
+  if (isExtra && commands.mayLack()) return 'unknownCommands'
+  const [first, ...others] = isExtra
+    ? (commands.find(hash)?.byTerm ?? []).map(allOf)
+    : waiting.flatMap(unanswered)
+  if (first === undefined) return 'failureWithoutEntry'
   if (others.length === 0) for (const copies of waiting) copies.failed++
-  const failure: ReportedFailure = {
+  return {
     server: step.server.id,
+    hash,
     shown: showCommand(command),
     candidates: [first, ...others],
+    followsSuccess: isExtra && own.some(({ succeeded }) => succeeded > 0),
     at: locationOf(step.at),
   }
-  decide(context, failure)
+}
+
+/** The number of failures that may wait for their server's next line. */
+const MAX_WAITING = 2 * WINDOW_SIZE
+
+export const createFailureCheck = (context: ResultContext) => {
+  const { commands } = context
+  const { refusals } = commands
+  const { findings } = context.monitor
+  /** By server, the failures that a callback may have logged just before the line of a refused request. */
+  const early = new Map<string, ReportedFailure[]>()
+  const isRefusedIn = (step: MonitoredStep, hash: number): boolean =>
+    (onlyConcernsClients(step.line) || refusals.isIn(step, hash)) &&
+    refusals.take(step.server.id, hash)
+  const postpone = (failure: ReportedFailure): void => {
+    const waiting = early.get(failure.server) ?? []
+    early.set(failure.server, waiting)
+    if (waiting.length < MAX_WAITING) waiting.push(failure)
+    else recordGap(findings, [RULE], 'limit')
+  }
+  const resume = (step: MonitoredStep): void => {
+    for (const failure of early.get(step.server.id) ?? [])
+      if (isRefusedIn(step, failure.hash)) recordGap(findings, [RULE], 'refusedRequest', failure.at)
+      else decide(context, failure)
+    early.delete(step.server.id)
+  }
+  return {
+    /** Checks the failures that a step reports, now or when a later line decides them. */
+    add: (step: MonitoredStep): void => {
+      const isAlone = onlyConcernsClients(step.line)
+      if (!isAlone && early.size > 0) resume(step)
+      for (const command of step.line.results?.failed ?? []) {
+        const failure = isRefusedIn(step, hashOfText(command))
+          ? 'refusedRequest'
+          : identify(context, step, command)
+        if (typeof failure === 'string') recordGap(findings, [RULE], failure)
+        else if (isAlone && commands.logsRequests(failure.server)) postpone(failure)
+        else decide(context, failure)
+      }
+    },
+    finish: (): void => {
+      for (const failure of [...early.values()].flat()) decide(context, failure, 'end')
+    },
+  }
 }

@@ -6,7 +6,7 @@
  * commit a retry, and a server that merely refused a request says nothing about earlier attempts.
  */
 import { createCommandIndex } from './Commands.ts'
-import { checkFailure } from './Failures.ts'
+import { createFailureCheck } from './Failures.ts'
 import { createFateWatch } from './Fates.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
@@ -23,16 +23,18 @@ export const createResultCheck = (monitor: MonitorState): ResultCheck => {
   const watch = createFateWatch(monitor)
   const context = { monitor, commands, watch }
   const successes = createSuccessCheck(context)
+  const failures = createFailureCheck(context)
   return {
     add: (step) => {
       commands.add(step)
       if (!monitor.logged.results) return
       watch.update()
       successes.add(step)
-      for (const command of step.line.results?.failed ?? []) checkFailure(context, step, command)
+      failures.add(step)
     },
     finish: () => {
       successes.finish()
+      failures.finish()
       watch.finish()
     },
   }

@@ -5,6 +5,7 @@ import { assuming, type TraceLocation } from './Findings.ts'
 import { commonPrefix, type EntryFact, logOf } from './LeaderLogs.ts'
 import type { MonitorState, QuorumClaim, ServerFacts } from './MonitorState.ts'
 import { commitConfigurations, possibleConfigurations } from './Quorums.ts'
+import { isQuorum } from './Voters.ts'
 
 export const SUCCESS_RULE = 'SucceededCommandCommitted'
 
@@ -19,6 +20,8 @@ export interface ReportedSuccess {
   commitIndex: number
   /** True once the success has been counted as an evaluation of the rule. */
   isCounted: boolean
+  /** If the success precedes its quorum in real time, the number of steps that the trace had by then. */
+  unsupportedAt?: number
   readonly at: TraceLocation
 }
 
@@ -28,6 +31,24 @@ export const describeSuccess = (
   { index, term }: EntryFact,
 ): string =>
   `${server.id} reported that the command ${shown} had succeeded, but its entry ${index} from term ${term}`
+
+/** Returns true if the lines so far show that a quorum has stored an entry, counting `server` in any case. */
+export const showsQuorum = (
+  monitor: MonitorState,
+  server: ServerFacts,
+  { term, index }: EntryFact,
+): boolean => {
+  const stores = (id: string): boolean => {
+    const { logOwner, logLength = 0, state } = monitor.servers.get(id) ?? {}
+    if (logOwner === undefined) return false
+    const shared = commonPrefix(monitor.logs, logOwner, term).least
+    return Math.min(shared, logLength, state?.durableIndex ?? Infinity) >= index
+  }
+  const length = Math.max(index, server.logLength ?? 0)
+  return (commitConfigurations(monitor, term, { index, length }, undefined) ?? []).some(
+    (configuration) => isQuorum(configuration, (id) => id === server.id || stores(id)),
+  )
+}
 
 /** Returns the quorum that a leader needs for a success, which is the one that it needs for a commit. */
 const leaderClaim = (

@@ -9,7 +9,13 @@ import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { checkQuorum, logsAllServers } from './Quorums.ts'
 import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
-import { describeSuccess, quorumFor, type ReportedSuccess, SUCCESS_RULE } from './SuccessQuorums.ts'
+import {
+  describeSuccess,
+  quorumFor,
+  type ReportedSuccess,
+  showsQuorum,
+  SUCCESS_RULE,
+} from './SuccessQuorums.ts'
 import { WINDOW_SIZE } from './Window.ts'
 
 const copiesOf = ({ commands }: ResultContext, { hash }: ReportedSuccess) =>
@@ -43,7 +49,7 @@ const confirm = (context: ResultContext, success: ReportedSuccess): boolean => {
   const own = waiting.findLast(({ entries, succeeded }) => isCommitted(entries[succeeded]))
   if (own !== undefined) own.succeeded++
   else if (waiting.length > 0 || !all.some(({ entries }) => isCommitted(entries[0]))) return false
-  monitor.findings.counts[SUCCESS_RULE].held++
+  if (!success.isCounted) monitor.findings.counts[SUCCESS_RULE].held++
   return true
 }
 
@@ -131,6 +137,15 @@ const gapOf = (context: ResultContext, success: ReportedSuccess): CoverageGap =>
   )
 }
 
+/** Returns true if the lines are in real-time order, and do not yet show a quorum for the latest attempt. */
+const precedesQuorum = (context: ResultContext, success: ReportedSuccess): boolean => {
+  const { monitor } = context
+  if (monitor.order !== 'real-time') return false
+  const copies = copiesOf(context, success).at(-1)
+  const entry = copies?.entries[copies.succeeded]
+  return entry === undefined || !showsQuorum(monitor, success.server, entry)
+}
+
 const commitIndexIn = ({ server, state }: MonitoredStep): number =>
   Math.max(server.commitIndex, state.lastApplied ?? 0)
 
@@ -154,6 +169,7 @@ export const createSuccessCheck = (context: ResultContext) => {
   /** The successes whose known entries are all lost, but for which a later line may show another. */
   const unexplained: ReportedSuccess[] = []
   let atEnd = false
+  let steps = 0
   /** Follows a success until one of its entries is committed, or all are lost. */
   const follow = (success: ReportedSuccess): void => {
     const entries = copiesOf(context, success).map((copies) => copies.entries[0])
@@ -177,6 +193,7 @@ export const createSuccessCheck = (context: ResultContext) => {
   const postpone = (success: ReportedSuccess): void => {
     if (confirm(context, success)) return
     refuteByReplicas(context, success, false)
+    if (precedesQuorum(context, success)) success.unsupportedAt = steps
     const waiting = early.get(success.server) ?? []
     early.set(success.server, waiting)
     if (waiting.length < MAX_WAITING) waiting.push(success)
@@ -187,6 +204,9 @@ export const createSuccessCheck = (context: ResultContext) => {
     for (const success of early.get(step.server) ?? []) {
       success.commitIndex = Math.max(success.commitIndex, commitIndexIn(step))
       success.ledTerm = step.ledTerm
+      // The commit may rest on a replica that another server stored only after the client was told.
+      if ((success.unsupportedAt ?? steps) < steps)
+        countGap(context, success, gapOf(context, success))
       judge(success)
     }
     early.delete(step.server)
@@ -195,6 +215,7 @@ export const createSuccessCheck = (context: ResultContext) => {
     add: (step: MonitoredStep): void => {
       const isAlone = onlyConcernsClients(step.line)
       if (!isAlone && early.size > 0) resume(step)
+      if (!isAlone) steps++
       for (const command of step.line.results?.succeeded ?? [])
         if (isAlone) postpone(successIn(step, command))
         else judge(successIn(step, command))

@@ -6,6 +6,7 @@ import {
   requestForbiddenChanges,
 } from '../../src/fuzz/ForbiddenRequests.ts'
 import { handlerOf, type ScheduleView } from '../../src/fuzz/Schedule.ts'
+import { createStepLines } from '../../src/fuzz/StepLines.ts'
 import { createTranscript, headerOf } from '../../src/fuzz/Transcript.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { invariantViolated } from '../../src/raft/Invariant.ts'
@@ -181,4 +182,18 @@ test('with CatchUp, a leader that starts a joint change during another one is fo
     (await runOn(coreAdapter({ grain: 'step', rules }), plan)).failure
   t.is(await failureWith({}), undefined)
   t.like(await failureWith(impatient), { names: ['OneChangeAtATime'] })
+})
+
+test('the refusal of a forbidden request is not logged as a failure of its command', (t) => {
+  const { observeWithheld } = createStepLines(
+    leaderWith([2], 1),
+    () => false,
+    () => [],
+  )
+  const input: AdapterInput = { server: 's1', action: 'ClientRequest', args: { v: 'a' } }
+  const state = { log: [{ term: 2 }], commitIndex: 1 }
+  const lineFor = (...failed: readonly string[]) =>
+    observeWithheld(input, { state, sent: [], results: { failed } })
+  t.is(lineFor('a'), undefined)
+  t.deepEqual(lineFor('b', 'a', 'a'), { server: 's1', results: { failed: ['b', 'a'] } })
 })

@@ -86,7 +86,7 @@ for (const order of ORDERS) {
     t.like(monitorLines(lines, { order }).violations[0], {
       rule: FAILURE,
       message:
-        's1 reported that the command "a" had failed, but its entry 1 from term 1 is committed.',
+        's1 reported that the command "a" had failed, but its entry 1 from term 1 is committed. If the server only refused a retry, or its error leaves the outcome open, as a timeout does, do not list the command under "failed".',
       witness: [2, 3, 4].map((line) => ({ file: 'run', line })),
     })
     t.is(reportedAt(lines, order), 4)
@@ -118,6 +118,50 @@ for (const order of ORDERS) {
       [APPENDS, STEPS_DOWN, retry, SURVIVES],
     ])
       t.is(statuses(lines, { order }).failure, 'not checked')
+  })
+}
+
+const request = (line: TraceLine, v: string): TraceLine => ({
+  ...line,
+  action: 'ClientRequest',
+  args: { v },
+})
+const SUCCEEDS = succeeds(leader('s1', 1, log('1a'), committed(1)), 'a')
+const DEPOSED = follower('s1', 2, log('1a'), committed(1))
+const FAILS_ALONE = fails({ server: 's1' }, 'a')
+
+for (const order of ORDERS) {
+  const failureIn = (...lines: readonly TraceLine[]) =>
+    statuses([leader('s1', 1, []), request(APPENDS, 'a'), ...lines], { order }).failure
+
+  test(`a failure after the success of the only entry is reported, in ${order} order`, (t) => {
+    t.is(failureIn(SUCCEEDS, FAILS_ALONE), 'violated')
+    t.is(failureIn(SUCCEEDS, fails(DEPOSED, 'a')), 'violated')
+    t.is(failureIn({ ...SUCCEEDS, results: { succeeded: ['a'], failed: ['a'] } }), 'violated')
+  })
+
+  test(`a failure after a success may be about a lost or hidden retry, in ${order} order`, (t) => {
+    const forwarded = [leader('s2', 2, log('1a', '2a')), follower('s1', 2, log('1a', '2a'))]
+    const replaced = follower('s1', 3, log('1a', '3b'), committed(2))
+    t.is(failureIn(SUCCEEDS, ...forwarded, fails(replaced, 'a')), 'not checked')
+    t.is(failureIn(SUCCEEDS, leader('s1', 1, log('1a', '1')), fails(replaced, 'a')), 'not checked')
+    t.is(statuses([SUCCEEDS, FAILS_ALONE], { order, mayLoseLines: true }).failure, 'not checked')
+  })
+
+  test(`a logged refusal explains one failure, wherever that is logged, in ${order} order`, (t) => {
+    const refusal = request(DEPOSED, 'a')
+    const unnamed = { ...DEPOSED, action: 'ClientRequest' } as const
+    for (const before of [SUCCEEDS, STEPS_DOWN]) {
+      const after = (...lines: readonly TraceLine[]) => failureIn(before, SURVIVES, ...lines)
+      t.is(after(fails(refusal, 'a')), 'not checked')
+      t.is(after(fails(unnamed, 'a')), 'not checked')
+      t.is(after(refusal, DEPOSED, FAILS_ALONE), 'not checked')
+      t.is(after(FAILS_ALONE, refusal), 'not checked')
+      t.is(after(FAILS_ALONE, DEPOSED, refusal), 'violated')
+      t.is(after(refusal, FAILS_ALONE, FAILS_ALONE), 'violated')
+      t.is(after(refusal, fails(DEPOSED, 'a')), 'violated')
+      t.is(after(request(DEPOSED, 'b'), FAILS_ALONE), 'violated')
+    }
   })
 }
 
@@ -166,6 +210,23 @@ test('a success on a line of its own needs a quorum by the next step, or at once
   t.is(statuses(early).success, 'violated')
   const commits = leader('s1', 1, log('1a'), committed(1))
   t.is(statuses([...early, stores('s2', 1, log('1a')), commits]).success, 'checked')
+})
+
+test('in real time, a replica that follows a success does not confirm it', (t) => {
+  const [success, commits] = [
+    succeeds({ server: 's1' }, 'a'),
+    leader('s1', 1, log('1a'), committed(1)),
+  ]
+  const outcome = (...lines: readonly TraceLine[]) =>
+    monitorAll([APPENDS, ...lines, commits], { order: 'real-time' }).rules[SUCCESS]
+  const replica = (server: string): TraceLine => follower(server, 1, log('1a'))
+  t.like(outcome(success, replica('s2')), { status: 'not checked', held: 0, unknown: 1 })
+  t.like(outcome(replica('s2'), success, replica('s3')), { status: 'checked', held: 1 })
+})
+
+test('a failure is not counted as true if its entry has also succeeded', (t) => {
+  const lines = [...ELECTED, APPENDS, stores('s2', 1, log('1a')), succeeds(APPENDS, 'a')]
+  t.is(statuses([...lines, FAILS_ALONE]).failure, 'not checked')
 })
 
 test("a success may precede the line on which the leader's own write completes the quorum", (t) => {
