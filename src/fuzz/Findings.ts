@@ -10,6 +10,8 @@ import { scheduleOf } from './Shrink.ts'
 export interface FuzzFinding {
   /** The run in which the bug was found, such as "run 12 of seed 1". */
   readonly source: string
+  /** The trace whose replay found the bug, with the line of the last input unless the replay went past its end. */
+  readonly replayed?: { readonly file: string; readonly line?: number | undefined }
   /** The seed of the search or job that found the bug. A replay has only the seed that its trace records. */
   readonly seed?: number | undefined
   readonly run: RunResult

@@ -133,13 +133,14 @@ const isAlreadySent = ({ network }: ScheduleView, line: TraceLine, action: Actio
  * needs a snapshot.
  */
 const translateHeartbeat = (view: ScheduleView, line: TraceLine, named: ActionName): LineInput => {
-  if (isAlreadySent(view, line, named)) return {}
   const { server } = line
   const input = [named, ...HEARTBEAT_ACTIONS]
     .map((action) => ({ server, action }))
     .find((each) => isHeartbeat(view, each.action) && mayRequest(view, each))
   return input ? { input } : { why: whyDisabled(view, { server, action: named }) }
 }
+
+export const DEFAULT_COMMAND = 'command'
 
 /** Translates a line whose action may be requested. Only its command may be omitted. */
 const translateRequest = (
@@ -149,7 +150,7 @@ const translateRequest = (
   isVerbatim: boolean,
 ): LineInput => {
   const { server } = line
-  const given: ObservedArguments = { v: 'command', ...line.args }
+  const given: ObservedArguments = { v: DEFAULT_COMMAND, ...line.args }
   const names = actions[action].parameters.filter((name) => name !== 'i' && name !== 'm')
   const missing = names.find((name) => given[name] === undefined)
   if (missing !== undefined) return { why: `the line needs "${missing}" in "args"` }
@@ -171,8 +172,14 @@ const translateRequest = (
  *
  * @param isVerbatim gives a leader any request. Otherwise, a request that is not enabled must be forbidden
  * both now and in the recorded run.
+ * @param isWritten fires the heartbeat timer even if the line's request is already in flight
  */
-export const inputFor = (view: ScheduleView, line: TraceLine, isVerbatim: boolean): LineInput => {
+export const inputFor = (
+  view: ScheduleView,
+  line: TraceLine,
+  isVerbatim: boolean,
+  isWritten = false,
+): LineInput => {
   const message = receivedBy(withHiddenRound(line))
   if (message !== undefined) return receive(view, line, message)
   const { server } = line
@@ -189,7 +196,8 @@ export const inputFor = (view: ScheduleView, line: TraceLine, isVerbatim: boolea
     return names.some((name) => view.does.has(name))
       ? {}
       : { why: whyDisabled(view, { server, action: first }) }
-  return isHeartbeat(view, action)
-    ? translateHeartbeat(view, line, action)
-    : translateRequest(view, line, action, isVerbatim)
+  if (!isHeartbeat(view, action)) return translateRequest(view, line, action, isVerbatim)
+  return !isWritten && isAlreadySent(view, line, action)
+    ? {}
+    : translateHeartbeat(view, line, action)
 }

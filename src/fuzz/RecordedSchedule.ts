@@ -5,7 +5,14 @@
  */
 import { receivedBy } from '../check/search/Received.ts'
 import type { ServerId } from '../raft/Scalars.ts'
-import { isGenerated, namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
+import type { AdapterInput } from '../trace/Adapter.ts'
+import {
+  isGenerated,
+  namesOf,
+  onlyReportsResults,
+  type TraceHeader,
+  type TraceLine,
+} from '../trace/RaftTrace.ts'
 import { adaptElection, adaptReplication, mayIgnore } from './Adaptation.ts'
 import type { RunPlan } from './AdapterRun.ts'
 import { type ForbiddenRequest, give, READS, requestForbiddenChanges } from './ForbiddenRequests.ts'
@@ -30,6 +37,7 @@ import {
   withheldBefore,
 } from './Transcript.ts'
 import { sameObserved } from './sameObserved.ts'
+import { findDroppedPart, writtenIn } from './WrittenInputs.ts'
 
 /** The progress of a schedule's latest run. Positions count the trace's lines from 0. */
 export interface ReplayLog {
@@ -88,6 +96,8 @@ const isRestartOf = (server: ServerId, line: TraceLine | undefined): boolean =>
 interface Manner {
   /** True if a leader gets the line's request even if it is not enabled. */
   readonly isVerbatim: boolean
+  /** True if a user wrote the line, which is then not a record of an automatic action. */
+  readonly isWritten?: boolean
   /** True if the input counts as given although its server declines it. */
   readonly mayDecline: boolean
   /** The treatment of a leader that postpones the request. With `restarted`, a later line has the restart. */
@@ -98,13 +108,18 @@ interface Manner {
 function* repeatLine(
   view: ScheduleView,
   line: TraceLine,
-  { isVerbatim, mayDecline, postponed }: Manner,
+  { isVerbatim, isWritten = false, mayDecline, postponed }: Manner,
 ): Inputs<string | undefined> {
-  const found = inputFor(view, line, isVerbatim)
+  const found = inputFor(view, line, isVerbatim, isWritten)
   const crash = crashPointOf(line)
   const lacksCrash = crash !== undefined && !view.canCrash
   const why = found.why ?? (lacksCrash ? 'the adapter cannot crash within a step' : undefined)
-  if (found.input === undefined) return why && whyUnless(false, line, why)
+  const whyInexact = (given?: AdapterInput) =>
+    why ?? (isWritten ? findDroppedPart(view, line, given) : undefined)
+  if (found.input === undefined) {
+    const whySkipped = whyInexact()
+    return whySkipped && whyUnless(false, line, whySkipped)
+  }
   const input: ForbiddenRequest = {
     ...found.input,
     ...(crash !== undefined && view.canCrash && { crash }),
@@ -113,7 +128,8 @@ function* repeatLine(
   const before = view.latest(line.server)
   if (postponed === 'restarted') yield input
   else yield* give(view, input)
-  if (why !== undefined) return `altered ${nameInput(line)}, because ${why}`
+  const whyAltered = whyInexact(input)
+  if (whyAltered !== undefined) return `altered ${nameInput(line)}, because ${whyAltered}`
   // Declining a saved run's last input, or a forbidden one, can be the very fix that the replay tests.
   const isTaken = mayDecline || input.isForbidden === true || view.latest(line.server) !== before
   const reason = view.lastRejection?.() ?? 'no reason'
@@ -166,27 +182,37 @@ const needsNoInput = (view: ScheduleView, line: TraceLine, before?: TraceLine): 
   // If UpdateTerm is automatic, the previous input has already delivered this message.
   (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, before))
 
+/** Returns the lines that are steps or have withheld requests, each with its position. */
+const stepsIn = (lines: readonly TraceLine[]) =>
+  lines
+    .map((line, position) => ({ line: asRequested(line), position }))
+    .filter(({ line }) => !onlyReportsResults(line) || showsSideEffects(line))
+
 /**
  * Returns a schedule that replays the inputs in `lines`, in order.
  *
  * @param isVerbatim gives a leader every request, and goes on if it postpones one. Otherwise, a forbidden
  * request is given only if its line says that it was forbidden in the recorded run too.
+ * @param isWritten selects the lines that a user wrote
  */
 export const recordedSchedule = (
   lines: readonly TraceLine[],
   log = createReplayLog(),
   isVerbatim = false,
+  isWritten?: (line: TraceLine) => boolean,
 ): Schedule =>
   function* (view) {
     const { skips } = restart(log)
-    for (const [k, line] of lines.map(asRequested).entries()) {
-      log.position = k
-      const next = lines[k + 1]
+    const steps = stepsIn(lines)
+    for (const [k, { line, position }] of steps.entries()) {
+      log.position = position
+      const next = steps[k + 1]?.line
       const reasons = [...(yield* repeatWithheld(view, line, next, isVerbatim))]
-      if (!needsNoInput(view, line, lines[k - 1])) {
+      if (!needsNoInput(view, line, steps[k - 1]?.line)) {
         const isResent = yield* repeatTrailingSend(view, line)
         const manner = {
           isVerbatim,
+          isWritten: isWritten?.(line) === true,
           mayDecline: next === undefined || (isVerbatim && mayIgnore(line)),
           postponed: isVerbatim ? treatmentOf(line, next) : undefined,
         }
@@ -196,7 +222,7 @@ export const recordedSchedule = (
             : whyUnless(isResent, line, `${line.server} no longer has the entries`),
         )
       }
-      for (const why of reasons) if (why !== undefined) skips.push({ position: k, why })
+      for (const why of reasons) if (why !== undefined) skips.push({ position, why })
     }
     // A membership change that begins during the recovery could take away the recovery's quorum.
     for (const server of isVerbatim ? view.servers : [])
@@ -222,6 +248,7 @@ const adaptedSchedule = (
     const adaptRead = createReadAdaptation(view)
     const { skips } = restart(log)
     for (const [k, line] of lines.entries()) {
+      if (onlyReportsResults(line)) continue
       log.position = k
       let isFollowed = yield* adaptElection(view, line)
       // UpdateTerm must get the same message as the handler, so it waits until that message is chosen.
@@ -260,7 +287,12 @@ export const replayPlan = (
   cluster: clusterOf(header),
   schedule: isGenerated(header)
     ? adaptedSchedule(header, lines, log)
-    : recordedSchedule(lines.slice(0, replayNoteOf(header).scheduled), log, isVerbatim),
+    : recordedSchedule(
+        lines.slice(0, replayNoteOf(header).scheduled),
+        log,
+        isVerbatim,
+        isVerbatim ? writtenIn(header, lines) : undefined,
+      ),
   mode: 'recovery',
   stage: stageOf(header),
 })

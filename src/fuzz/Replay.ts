@@ -20,11 +20,13 @@ import { expectServices } from './Evidence.ts'
 import { TOO_LITTLE, UNSEEN_RECOVERY } from './FuzzVerdict.ts'
 import { gallery } from './gallery/Gallery.ts'
 import { testGallery } from './GalleryPhase.ts'
+import { DEFAULT_COMMAND } from './LineInputs.ts'
 import { originOf, withOrigin } from './Origin.ts'
 import { createReplayLog, nameInput, type ReplayLog, replayPlan } from './RecordedSchedule.ts'
 import { addRun, addWithheldChanges, showsState } from './RunTotals.ts'
 import { performTasks, type TaskKind } from './Tasks.ts'
 import { replayNoteOf, stageOf, withStage } from './Transcript.ts'
+import { isScenario } from './WrittenInputs.ts'
 
 /** A trace whose inputs are to be replayed. */
 export interface SavedRun {
@@ -66,6 +68,17 @@ const findUnseenRecovery = (saved: TraceHeader, { failure, hasRecovered }: RunRe
   return wasStuck && failure === undefined && !hasRecovered ? { why: UNSEEN_RECOVERY } : undefined
 }
 
+/** Returns a clause that names an earlier request without a command, if a scenario's line selects entries. */
+const blameOmittedCommand = ({ lines, lineNumbers }: SavedRun, position: number): string => {
+  const at = lines
+    .slice(0, position)
+    .findIndex(({ action, args }) => action === 'ClientRequest' && args?.v === undefined)
+  const selectsCommands = lines[position]?.message?.entries?.some(({ value }) => value)
+  return at >= 0 && selectsCommands === true
+    ? `; line ${lineNumbers[at]} has no "v" in "args", so its command is "${DEFAULT_COMMAND}"`
+    : ''
+}
+
 /** Returns the shortfall of a run that skipped or altered inputs, with the reason for the first of them. */
 const describeSkips = (saved: SavedRun, { skips }: ReplayLog): Shortfall | undefined => {
   const { header, lines, lineNumbers } = saved
@@ -80,11 +93,14 @@ const describeSkips = (saved: SavedRun, { skips }: ReplayLog): Shortfall | undef
       why: `${first.why}; the file has messages from ${absent}, but none of its steps, and a replay needs the steps of all servers in one file`,
     }
   if (isGenerated(header)) return { ...first, cause }
-  // A scenario that a user wrote has no states, and a run from the gallery has its test.
-  const advice =
-    lines.some(({ state }) => state) && originOf(header).foundIn === undefined
+  // A run from the gallery has its test.
+  const searchAgain =
+    originOf(header).foundIn === undefined
       ? '; the replay may have missed the bug, so run fuzz without a trace to search again'
       : ''
+  const advice = isScenario(header, lines)
+    ? blameOmittedCommand(saved, skips[0]?.position ?? 0)
+    : searchAgain
   return { line, cause, why: first.why + advice, ...(later.length > 0 && { later }) }
 }
 
@@ -123,13 +139,18 @@ const replayInputs = async (
   tally: ReplayTally,
   saved: SavedRun,
 ): AdapterResult<Shortfall | undefined> => {
-  const { file, header, lines } = saved
+  const { file, header, lines, lineNumbers } = saved
   const { totals } = campaign.results
   const log = createReplayLog()
   const origin = originOf(header)
   const outcome = await exhaustPlan(campaign, replayPlan(header, lines, log, true), (failed) => {
     const run = { ...failed, header: withOrigin(failed.header, origin) }
-    return campaign.report({ ...campaign.note(file, run), seed: origin.seed })
+    const replayed = {
+      file,
+      line:
+        run.skipped === undefined && run.lines.length > 0 ? lineNumbers[log.position] : undefined,
+    }
+    return campaign.report({ ...campaign.note(file, run), seed: origin.seed, replayed })
   })
   return pipe(
     outcome,
@@ -155,11 +176,13 @@ const violatesRule = ({ file, header, lines }: SavedRun, { waive = [] }: CheckPo
 /** Runs a gallery test. Returns the reason that it has no verdict, if there is one. */
 const repeatTest = async (
   campaign: Campaign,
-  { header }: SavedRun,
+  { file, header }: SavedRun,
   test: string,
 ): AdapterResult<Shortfall | undefined> => {
   const tests = gallery.filter(({ name }) => name === test)
-  const tested = await testGallery(campaign, tests, stageOf(header))
+  const report: Campaign['report'] = (finding, treatment) =>
+    campaign.report({ ...finding, replayed: { file } }, treatment)
+  const tested = await testGallery({ ...campaign, report }, tests, stageOf(header))
   const [bug] = campaign.results.gallery ?? []
   if (bug === undefined) return E.as(tested, { why: `the gallery has no test named ${test}` })
   return E.as(tested, bug.verdict === 'not tested' ? { why: bug.why } : undefined)

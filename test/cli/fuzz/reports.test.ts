@@ -191,3 +191,37 @@ test('the reports of several jobs are those of one job', async (t) => {
   t.regex(one?.files.get('r.xml') ?? '', /failures="1"/)
   t.deepEqual(two?.files, one?.files)
 })
+
+test('a failing scenario is named in every report, with the line of its last input', async (t) => {
+  const restart = { server: 's2', action: 'Restart' }
+  const given = traceOf(
+    { servers: ['s1', 's2', 's3'] },
+    { server: 's1', action: 'BecomeLeader' },
+    restart,
+    restart,
+  )
+  const result = await fuzzInCi(panicsOn('"Restart"'), ['run.ndjson'], given)
+  t.like(result, { code: 1, counts: 'tests="1" failures="1" errors="0"' })
+  t.regex(result.stderr, /^::error file=run\.ndjson,line=3,.*fuzz-crash\.ndjson/)
+  t.regex(result.xml, /<testcase classname="fuzz" name="run\.ndjson \(crash\)"/)
+  t.regex(result.summary, /\n\| run\.ndjson:3 \| crash/)
+})
+
+test('a run that fails its gallery test is named without a line', async (t) => {
+  const header = { servers: ['s1'], note: { gallery: 'TruncatesWithoutConflict' } }
+  const given = traceOf(header, { server: 's1', action: 'Timeout' })
+  const flags = ['run.ndjson', '--fail-fast']
+  const { stderr } = await fuzzInCi(withBug('TruncatesWithoutConflict'), flags, given)
+  t.regex(stderr, /^::error file=run\.ndjson,title=/)
+})
+
+test('a scenario with a skipped input is an error at that line', async (t) => {
+  const given = traceOf(
+    { servers: ['s1', 's2'] },
+    { server: 's1', action: 'Timeout' },
+    { server: 's2', action: 'BecomeLeader' },
+  )
+  const result = await fuzzInCi(basic(), ['run.ndjson'], given)
+  t.like(result, { code: 3, counts: 'tests="1" failures="0" errors="1"' })
+  t.regex(result.stderr, /^::warning file=run\.ndjson,line=3,.*skipped BecomeLeader/)
+})

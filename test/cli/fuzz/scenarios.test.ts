@@ -193,3 +193,105 @@ test("a declined input is named with the adapter's reason, but a server may drop
 test('a scenario in which no server takes a step does not pass', async (t) => {
   t.like(await replay(core(), [{ server: 's1', action: 'BecomeLeader' }]), { code: 3 })
 })
+
+const command = { server: 's1', action: 'ClientRequest', args: { v: 'x' } }
+
+const DROPPED: readonly (readonly [object, string])[] = [
+  [
+    { server: 's1', action: 'AppendEntries', args: { j: 's3', n: 5 } },
+    'altered AppendEntries on s1, because the adapter lists AppendEntries in "does"',
+  ],
+  [
+    { server: 's2', action: 'RequestVote', args: { j: 's3' } },
+    'skipped RequestVote on s2, because the adapter lists RequestVote in "does"',
+  ],
+  [{ server: 's3', action: 'BecomeLeader' }, 'skipped BecomeLeader on s3, because'],
+  [{ server: 's3', action: 'ApplyEntry' }, 'skipped ApplyEntry on s3, because'],
+  [
+    { server: 's1', action: 'AdvanceCommitIndex', args: { N: 2 } },
+    'skipped AdvanceCommitIndex on s1, because',
+  ],
+  [
+    { ...command, interrupted: true },
+    'altered ClientRequest on s1, because "interrupted" needs a crash point',
+  ],
+  [
+    { server: 's1', actions: ['ClientRequest', 'Restart'] },
+    'altered ClientRequest on s1, because a line gives only one input; move Restart',
+  ],
+  [
+    { server: 's2', action: 'Restart', diskLost: true },
+    'altered Restart on s2, because an adapter cannot lose a disk',
+  ],
+]
+
+test('no automatic action or crash of a scenario is dropped silently, even if a line has a state', async (t) => {
+  const lines = [...election, { ...command, state: {} }, ...DROPPED.map(([line]) => line)]
+  const { code, stdout } = await replay(core(), lines)
+  t.is(code, 3)
+  for (const [k, [, why]] of DROPPED.entries())
+    t.true(stdout.includes(`run.ndjson:${k + 6}: ${why}`), `${why}\n${stdout}`)
+})
+
+test('a scenario may name automatic actions that did happen, fire a heartbeat and crash a step', async (t) => {
+  const { code, stdout, actions } = await replay(core(), [
+    ...election,
+    { server: 's1', action: 'RequestVote', args: { j: 's3' } },
+    { server: 's1', action: 'BecomeLeader' },
+    ...exchange,
+    { server: 's1', action: 'AdvanceCommitIndex', args: { N: 1 } },
+    { server: 's1', action: 'AppendEntries', args: { j: 's3' } },
+    { ...command, interrupted: true, note: { crash: 1 } },
+  ])
+  t.is(code, 0, stdout)
+  t.deepEqual(actions.slice(5, 7), ['AppendEntries', 'ClientRequest'])
+})
+
+test('a step without a state is recorded in a recording, but written in a saved run', async (t) => {
+  const recorded = election.map((line) => ({ ...line, state: {} }))
+  const replayAfter = (header: object) =>
+    fuzzOn(
+      core(),
+      ['run.ndjson'],
+      traceOf({ servers: ['s1', 's2', 's3'], ...header }, ...recorded, {
+        server: 's1',
+        action: 'ApplyEntry',
+      }),
+    )
+  t.like(await replayAfter({}), { code: 0 })
+  t.like(await replayAfter({ note: { toolVersion: '1.0.0' } }), { code: 3 })
+})
+
+test('a recording that logs only changes is not a scenario', async (t) => {
+  const header = { servers: ['s1', 's2', 's3'], complete: ['changes'] }
+  const lines = [...election, { ...command, state: {} }, { server: 's1', action: 'ApplyEntry' }]
+  t.like(await fuzzOn(core(), ['run.ndjson'], traceOf(header, ...lines)), { code: 0, stderr: '' })
+})
+
+test('a line with only results is not an input', async (t) => {
+  const results = { server: 's1', results: { succeeded: ['x'] } }
+  const { code, stderr } = await replay(core(), [...election, command, results])
+  t.is(code, 0)
+  t.regex(stderr, /^run\.ndjson:6: "results" is not an assertion/)
+  t.like(await replay(core(), [results]), { code: 3 })
+  const { stdout } = await replay(core(), [...election, results, { server: 's1' }])
+  t.regex(stdout, /run\.ndjson:6: skipped/)
+})
+
+test("a replay says that it does not compare a scenario's state", async (t) => {
+  const { code, stderr } = await replay(core(), [
+    ...election,
+    { ...command, state: { commitIndex: 7 } },
+  ])
+  t.is(code, 0)
+  t.regex(stderr, /^run\.ndjson:5: "state" is not an assertion; a replay reads only inputs/)
+})
+
+test('a message with other entries points to a request without a command', async (t) => {
+  const { stdout } = await replay(basic(), [
+    ...election,
+    { server: 's1', action: 'ClientRequest' },
+    receive('AppendEntriesRequest', 's1', 's2', { entries: [{ term: 1, value: 'x' }] }),
+  ])
+  t.regex(stdout, /:6: altered .*; line 5 has no "v" in "args", so its command is "command"/)
+})
