@@ -2,6 +2,7 @@
  * Tracks which fields occur anywhere in a trace. With `"complete":["changes"]`, a variable that
  * occurs keeps its value, even its initial one, until a line shows another. The others are unknown.
  */
+import type { ObservedState } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 
 export const createLoggedFields = () => ({
@@ -28,15 +29,7 @@ export const createLoggedFields = () => ({
 /** For each field, true once a line of any server has shown it. */
 export type LoggedFields = ReturnType<typeof createLoggedFields>
 
-/** Adds the fields of a line to `logged`. */
-export const noteFields = (logged: LoggedFields, line: TraceLine): void => {
-  logged.digest ||= line.digest !== undefined
-  logged.reads ||= line.reads !== undefined
-  logged.results ||= line.results !== undefined
-  logged.message ||= line.message !== undefined
-  logged.sent ||= line.sent !== undefined
-  const { state } = line
-  if (state === undefined) return
+const noteVariables = (logged: LoggedFields, state: ObservedState): void => {
   logged.currentTerm ||= state.currentTerm !== undefined
   logged.votedFor ||= state.votedFor !== undefined
   logged.role ||= state.role !== undefined
@@ -47,6 +40,16 @@ export const noteFields = (logged: LoggedFields, line: TraceLine): void => {
   logged.lastLogIndex ||= logged.logTail || (state.lastLogIndex ?? state.logLength) !== undefined
   logged.lastLogTerm ||= logged.logTail || state.lastLogTerm !== undefined
   logged.snapshot ||= state.snapshot !== undefined
+}
+
+/** Adds the fields of a line to `logged`. */
+export const noteFields = (logged: LoggedFields, line: TraceLine): void => {
+  logged.digest ||= line.digest !== undefined
+  logged.reads ||= line.reads !== undefined
+  logged.results ||= line.results !== undefined
+  logged.message ||= line.message !== undefined
+  logged.sent ||= line.sent !== undefined
+  if (line.state !== undefined) noteVariables(logged, line.state)
 }
 
 const BASIC_VARIABLES = [
