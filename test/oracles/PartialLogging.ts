@@ -26,7 +26,8 @@ export const removeRandomFields = ({ header, lines }: OracleTrace, seed: number)
         )
       : given
   const thinLine = (line: Json): Json => {
-    const { message, state, sent, ...rest } = line
+    // Conformance does not depend on `results`, so they take no part in the random selection.
+    const { message, state, sent, results: _, ...rest } = line
     const sends: readonly unknown[] = Array.isArray(sent) ? sent : []
     return {
       ...Object.fromEntries(Object.entries(rest).filter(([key]) => key === 'server' || !oneIn(6))),
