@@ -39,6 +39,25 @@ const killTree = (child: ChildProcess, signal: NodeJS.Signals): void => {
   }
 }
 
+/** The children share their handlers, because Node prints a warning for an event with more than ten. */
+const pendingKills = new Set<() => void>()
+
+const killAll = (): void => {
+  for (const kill of pendingKills) kill()
+}
+
+const setHandlers = (method: 'on' | 'off'): void => {
+  process[method]('exit', killAll)
+  for (const signal of SIGNALS) process[method](signal, forwardSignal)
+}
+
+const forwardSignal = (signal: NodeJS.Signals): void => {
+  killAll()
+  pendingKills.clear()
+  setHandlers('off')
+  process.kill(process.pid, signal)
+}
+
 /**
  * Kills a child and its descendants when this program exits or receives a termination signal, since
  * Ctrl-C does not reach another process group. Returns a function that kills them immediately.
@@ -48,18 +67,12 @@ export const killOnExit = (
   killSignal: NodeJS.Signals = 'SIGKILL',
 ): (() => void) => {
   const kill = (): void => killTree(child, killSignal)
-  const forwardSignal = (signal: NodeJS.Signals): void => {
-    kill()
-    removeHandlers()
-    process.kill(process.pid, signal)
-  }
-  const removeHandlers = (): void => {
-    process.off('exit', kill)
-    for (const signal of SIGNALS) process.off(signal, forwardSignal)
-  }
-  process.on('exit', kill)
-  for (const signal of SIGNALS) process.on(signal, forwardSignal)
-  child.on('close', removeHandlers)
+  if (pendingKills.size === 0) setHandlers('on')
+  pendingKills.add(kill)
+  child.on('close', () => {
+    pendingKills.delete(kill)
+    if (pendingKills.size === 0) setHandlers('off')
+  })
   return kill
 }
 

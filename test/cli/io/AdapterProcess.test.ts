@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process'
+import process from 'node:process'
 import { setTimeout as wait } from 'node:timers/promises'
 import test from 'ava'
 import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
@@ -104,4 +105,12 @@ test("SIGTERM to the parent also kills the adapter's child processes", async (t)
   t.is(await ended, 'SIGTERM')
   for (let ms = 0; ms < TEST_TIMEOUT_MS && isAlive(grandchild); ms += 50) await wait(50)
   t.false(isAlive(grandchild))
+})
+
+test.serial('a dozen adapters share one signal handler, and leave none behind', async (t) => {
+  const before = process.listenerCount('SIGHUP')
+  const adapters = Array.from({ length: 12 }, () => spawnAdapter('cat', MAX_LINE_LENGTH))
+  t.true(process.listenerCount('SIGHUP') <= before + 1)
+  await Promise.all(adapters.map((adapter) => adapter.close()))
+  t.true(process.listenerCount('SIGHUP') <= before)
 })
