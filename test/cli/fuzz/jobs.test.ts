@@ -171,7 +171,9 @@ test('a dead job ends the command with exit code 2, and the findings are kept', 
     }
   }
   const lost = 'job 2 ended without a result; run it again without --jobs\n'
-  t.like(await fuzzInJobs(2, diesOnTimeout, []), { code: 2, stderr: lost })
+  // The first job may or may not save its finding before the second one gets a task.
+  const { code, stderr } = await fuzzInJobs(2, diesOnTimeout, [])
+  t.deepEqual([code, stderr.slice(0, lost.length)], [2, lost])
   t.like(await fuzzInJobs(2, diesOnTimeout, ['--only', 'search']), {
     code: 2,
     stderr: `${lost}  earlier findings were saved as fuzz-seed-1/fuzz-crash.ndjson\n`,
