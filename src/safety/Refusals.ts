@@ -1,6 +1,6 @@
 /**
- * Remembers the requests that servers refused without appending them. A trace should not list those as failed, but
- * if it shows the refusal, the failure must not be taken for the result of an earlier attempt.
+ * Remembers the requests that servers rejected without appending them. If a trace shows such a request and lists
+ * it as failed, that failure must not count against an earlier attempt with the same command.
  */
 import { hashOfText } from '../trace/Digest.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
@@ -11,7 +11,7 @@ export interface Refusals {
   readonly add: (step: MonitoredStep) => void
   /** Returns true if the step refused a request that may have had this command. */
   readonly isIn: (step: MonitoredStep, hash: number) => boolean
-  /** Removes one of the server's refusals that may have had this command. Returns false if there is none. */
+  /** Forgets one request with this command, or an unlogged one, that the server rejected. Returns false if there is none. */
   readonly take: (server: string, hash: number) => boolean
 }
 
@@ -22,7 +22,7 @@ const hashIn = ({ line }: MonitoredStep): number =>
   line.args?.v === undefined ? UNLOGGED : hashOfText(line.args.v)
 
 export const createRefusals = (): Refusals => {
-  /** By the hash of a command, the number of refusals by each server. */
+  /** For each command's hash, the number of requests that each server has rejected. */
   const counts = createWindow<Map<string, number>>()
   let latest: MonitoredStep | undefined
   const take = (server: string, hash: number): boolean => {

@@ -184,7 +184,7 @@ test('with CatchUp, a leader that starts a joint change during another one is fo
   t.like(await failureWith(impatient), { names: ['OneChangeAtATime'] })
 })
 
-test('the refusal of a forbidden request is not logged as a failure of its command', (t) => {
+test('a rejected forbidden request is not logged as a failed command', (t) => {
   const { observeWithheld } = createStepLines(
     leaderWith([2], 1),
     () => false,

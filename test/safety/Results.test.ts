@@ -148,7 +148,7 @@ for (const order of ORDERS) {
     t.is(statuses([SUCCEEDS, FAILS_ALONE], { order, mayLoseLines: true }).failure, 'not checked')
   })
 
-  test(`a logged refusal explains one failure, wherever that is logged, in ${order} order`, (t) => {
+  test(`a rejected request explains one failure on any line, in ${order} order`, (t) => {
     const refusal = request(DEPOSED, 'a')
     const unnamed = { ...DEPOSED, action: 'ClientRequest' } as const
     for (const before of [SUCCEEDS, STEPS_DOWN]) {

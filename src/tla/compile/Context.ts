@@ -186,6 +186,7 @@ export const createLinker = (shared: Shared, flavor: Flavor): Linker => {
     const source = `'use strict';${header(unit, embedding.positions)}${imports}${unit.lines.join('\n')}\nreturn ${js}`
     for (const name of names.values()) linked.add(name)
     reset()
+    // The compiler's output is JavaScript source, and `Function` loads it in both Node and browsers.
     // The library is passed as parameters, because an unused parameter takes no time to compile.
     const build = new Function('E', 'F', ...Object.keys(shared.library), source) as (
       embedded: readonly Embedded[],
