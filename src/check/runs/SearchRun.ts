@@ -64,6 +64,7 @@ export interface SearchDetails {
 
 export interface RunSearch {
   readonly tally: ConformanceTally
+  readonly hold: Checker['hold']
   /** Checks the next line of a trace that is in causal order. Does nothing after a stop. */
   readonly add: (line: NumberedLine) => void
   /** Merges and checks per-server logs. See `checkLogs`. */
@@ -187,6 +188,7 @@ export const createRunSearch = (
   const forMerge = (log: ServerLog): ServerLog => completedLog(log, completed, pause)
   return {
     tally,
+    hold: checker.hold,
     add: (line) => {
       if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(completed(line)))
     },

@@ -179,6 +179,8 @@ interface RunSetup {
   readonly searchHeader: TraceHeader
   /** Compiles the specification on its first call. */
   readonly spec: () => Promise<CompiledSpec>
+  /** Takes each new search. Other searches, of this run or of a concurrent one, run while it waits. */
+  readonly hold: (search: RunSearch) => RunSearch
 }
 
 /** Returns a function that creates a search with the run's limits, which collects no details. */
@@ -188,9 +190,12 @@ const bareSearchOf =
     logged,
     searchHeader,
     spec,
+    hold,
   }: RunSetup): SearchFactory =>
   async (order, onChecked) =>
-    createRunSearch(await spec(), { ...searchHeader, order }, { ...options, onChecked }, logged)
+    hold(
+      createRunSearch(await spec(), { ...searchHeader, order }, { ...options, onChecked }, logged),
+    )
 
 /** Runs the monitor and the search on a run's files. The search ends if `order` finds them out of order. */
 const examine = async (run: RunFiles, setup: RunSetup, order?: OrderWatch) => {
@@ -208,12 +213,14 @@ const examine = async (run: RunFiles, setup: RunSetup, order?: OrderWatch) => {
   }
   const unwatched = options.safetyOnly
     ? undefined
-    : createRunSearch(
-        await setup.spec(),
-        { ...searchHeader, order: orderOf(run) },
-        { ...options, ...(order && { onChecked: order.note }) },
-        logged,
-        isViolationAt,
+    : setup.hold(
+        createRunSearch(
+          await setup.spec(),
+          { ...searchHeader, order: orderOf(run) },
+          { ...options, ...(order && { onChecked: order.note }) },
+          logged,
+          isViolationAt,
+        ),
       )
   const search = unwatched && (order?.guard(unwatched) ?? unwatched)
   const isDecided = (): boolean =>
@@ -302,6 +309,23 @@ const examineInOrder = async (run: RunFiles, setup: RunSetup) => {
   })
 }
 
+/** Examines a run, and returns the result of the search in place of the search. */
+const examineToEnd = async (run: RunFiles, setup: Omit<RunSetup, 'hold'>) => {
+  const releases: (() => void)[] = []
+  const hold: RunSetup['hold'] = (search) => {
+    releases.push(search.hold())
+    return search
+  }
+  try {
+    const examined = await examineInOrder(run, { ...setup, hold })
+    if (E.isLeft(examined)) return examined
+    const { search, ...found } = examined.right
+    return E.right({ ...found, searched: search?.result() })
+  } finally {
+    for (const release of releases) release()
+  }
+}
+
 /** Returns the options for a repeated check, whose progress the caller has already seen. */
 const withoutCallbacks = ({
   onProgress: _onProgress,
@@ -324,9 +348,9 @@ const checkResolved = async (
   const spec = async () => (compiled ??= createSpecCache(await raftSpecification())(header))
   const logged = await previewFields(run)
 
-  const examined = await examineInOrder(run, { options, policy, logged, searchHeader, spec })
+  const examined = await examineToEnd(run, { options, policy, logged, searchHeader, spec })
   if (E.isLeft(examined)) return examined
-  const { run: read, search, obstacle: shown, headers, ...found } = examined.right
+  const { run: read, searched, obstacle: shown, headers, ...found } = examined.right
   const { safety, skipped } = found
   if (safety.events === 0) return E.left(noEventsIn(run, found))
   const mayPass = async ({ options: names = [], initial = {} }: TraceHeader): Promise<boolean> => {
@@ -348,7 +372,7 @@ const checkResolved = async (
     mayPass: mayRecheck ? mayPass : undefined,
   }
   const reviewed =
-    search && (await reviewFailure({ ...read, header: searchHeader }, search.result(), review))
+    searched && (await reviewFailure({ ...read, header: searchHeader }, searched, review))
   return E.right({
     run: given,
     header,
