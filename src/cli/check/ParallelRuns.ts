@@ -28,6 +28,8 @@ const WORK_PER_WORKER_MS = 1500
  * other down, because V8 uses a second core to optimize each thread's code.
  */
 const LONG_WORK_MS = 8000
+/** The first runs take ten times as long as the later ones, so until this time, any suite seems to be long. */
+const WARM_UP_MS = 3000
 
 /** The owners of a run, other than the workers, whose IDs are positive. */
 const UNCLAIMED = 0
@@ -118,7 +120,8 @@ const workersWanted = (
 ): number => {
   const unclaimed = owners.filter((owner) => owner === UNCLAIMED).length
   const remainingMs = (elapsedMs * threads * unclaimed) / (owners.length - unclaimed)
-  const limit = remainingMs >= LONG_WORK_MS ? maxWorkers : Math.floor((maxWorkers - 1) / 2)
+  const isLong = elapsedMs >= WARM_UP_MS && remainingMs >= LONG_WORK_MS
+  const limit = isLong ? maxWorkers : Math.floor((maxWorkers - 1) / 2)
   return Math.min(limit, unclaimed, Math.floor(remainingMs / WORK_PER_WORKER_MS))
 }
 

@@ -138,3 +138,12 @@ test('runs that finish quickly start no worker', async (t) => {
   const { io } = memoryIo(files, { maxWorkers: 8, startWorker: () => t.fail() })
   t.is(await main(['check', ...Object.keys(files)], io), 0)
 })
+
+test('on two cores, slow first runs start no worker', async (t) => {
+  const names = Array.from({ length: 30 }, (_, k) => `run${k}`)
+  const files = Object.fromEntries(names.map((name) => [name, traceOf(RUNS.benign)]))
+  let time = 0
+  const now = (): number => (time = Math.min(time + 200, 2900))
+  const { io } = memoryIo(files, { now, maxWorkers: 1, startWorker: () => t.fail() })
+  t.is(await main(['check', ...names], io), 0)
+})
