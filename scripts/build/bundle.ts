@@ -7,8 +7,9 @@ import { dirname, join, relative } from 'node:path'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'esbuild'
-import { BUNDLE, CODE_CACHE, loadBundle } from '../../src/cli/Bundled.ts'
+import { BUNDLE, codeCacheOf, loadBundle } from '../../src/cli/Bundled.ts'
 import { EXIT_INVALID_INPUT } from '../../src/cli/ExitCode.ts'
+import { setV8Flags } from '../../src/cli/V8Flags.ts'
 import { licensesIn } from './Licenses.ts'
 
 const outfile = fileURLToPath(BUNDLE)
@@ -69,4 +70,6 @@ const silent = {
 }
 const status = await main(['check', 'traces/examples/old-term-committed.ndjson'], silent)
 if (status === EXIT_INVALID_INPUT) process.exitCode = 1
-writeFileSync(CODE_CACHE, script.createCachedData())
+writeFileSync(codeCacheOf('main'), script.createCachedData())
+setV8Flags()
+writeFileSync(codeCacheOf('worker'), script.createCachedData())

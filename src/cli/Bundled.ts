@@ -19,22 +19,23 @@ export interface Program {
 export const BUNDLE = new URL('../../bundle/program.js', import.meta.url)
 
 /**
- * The URL of the V8 code cache. On another Node.js version or platform, no such file exists, and
- * the program runs without a cache.
+ * Returns the URL of a V8 code cache. On another Node.js version or platform, no such file exists, and
+ * the program runs without a cache. Workers have their own, because they start after `setV8Flags`.
  */
-export const CODE_CACHE = new URL(
-  `${process.version}-${process.platform}-${process.arch}.v8`,
-  BUNDLE,
-)
+export const codeCacheOf = (thread: 'main' | 'worker'): URL =>
+  new URL(`${thread}-${process.version}-${process.platform}-${process.arch}.v8`, BUNDLE)
 
 /**
  * Evaluates the bundle and returns its exports. Also returns the compiled script, from which the
  * build creates the code cache.
  */
-export const loadBundle = (): Program & { readonly script: Script } => {
+export const loadBundle = (
+  thread: 'main' | 'worker' = 'main',
+): Program & { readonly script: Script } => {
+  const cache = codeCacheOf(thread)
   const script = new Script(readFileSync(BUNDLE, 'utf8'), {
     filename: BUNDLE.href,
-    cachedData: existsSync(CODE_CACHE) ? readFileSync(CODE_CACHE) : undefined,
+    cachedData: existsSync(cache) ? readFileSync(cache) : undefined,
   })
   const link = script.runInThisContext() as (require: NodeJS.Require, url: URL) => Program
   return { ...link(createRequire(BUNDLE), BUNDLE), script }

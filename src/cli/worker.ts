@@ -3,6 +3,6 @@ import { loadBundle, type Program } from './Bundled.ts'
 
 const { workerMain, nodeIo }: Program = import.meta.url.endsWith('.ts')
   ? { ...(await import('./program.ts')), ...(await import('./io/nodeIo.ts')) }
-  : loadBundle()
+  : loadBundle('worker')
 
 await workerMain(nodeIo())

@@ -25,9 +25,15 @@ for (const [status, ...args] of sweep(
     t.deepEqual(bundled, node('build/src/cli/bin.js', ...args, '--debug'))
   })
 
-test('V8 accepts the code cache that the build created', (t) => {
-  const program = `import { loadBundle } from './build/src/cli/Bundled.js'
-process.stdout.write(String(loadBundle().script.cachedDataRejected))`
-  const hint = 'If another version of Node made the build, run "npm run build".'
-  t.is(node('--input-type=module', '--eval', program).stdout, 'false', hint)
-})
+for (const [thread, setUp] of [
+  ['main', ''],
+  ['worker', 'setV8Flags()'],
+])
+  test(`V8 accepts the code cache that the build created for the ${thread} thread`, (t) => {
+    const program = `import { loadBundle } from './build/src/cli/Bundled.js'
+import { setV8Flags } from './build/src/cli/V8Flags.js'
+${setUp}
+process.stdout.write(String(loadBundle('${thread}').script.cachedDataRejected))`
+    const hint = 'If another version of Node made the build, run "npm run build".'
+    t.is(node('--input-type=module', '--eval', program).stdout, 'false', hint)
+  })
