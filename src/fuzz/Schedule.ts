@@ -33,12 +33,10 @@ export const isSameKind = (a: ObservedMessage, b: ObservedMessage): boolean =>
   a.source === b.source && a.dest === b.dest && a.type === b.type
 
 /** Returns the number of fields that both messages have, but with different values. */
-export const distance = (a: ObservedMessage, b: ObservedMessage): number => {
-  const fields = new Map<string, unknown>(Object.entries(b))
-  return Object.entries(a).filter(
-    ([key, value]) => fields.has(key) && !sameObserved(value, fields.get(key)),
+export const distance = (a: ObservedMessage, b: ObservedMessage): number =>
+  (Object.keys(a) as (keyof ObservedMessage)[]).filter(
+    (key) => key in b && !sameObserved(a[key], b[key]),
   ).length
-}
 
 /** Returns a request with only its first `count` entries, as if the leader used smaller batches. */
 export const shorten = (original: AdapterEnvelope, count: number): AdapterEnvelope => {

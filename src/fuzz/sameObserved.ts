@@ -1,19 +1,29 @@
-import deepEqual from 'deep-eql'
 import { isObject } from '../trace/Codec.ts'
 
 const isString = (value: unknown): value is string => typeof value === 'string'
 
-/** Drops undefined fields and sorts lists of servers, the only lists of strings in a state or message. */
-const normalize = (value: unknown): unknown => {
-  if (Array.isArray(value)) return value.every(isString) ? value.toSorted() : value.map(normalize)
-  if (!isObject(value)) return value
-  const defined = Object.entries(value).filter(([, field]) => field !== undefined)
-  return Object.fromEntries(defined.map(([key, field]) => [key, normalize(field)]))
-}
+/** Sorts a list of servers. These are the only lists of strings in a state or message. */
+const inOrder = (list: readonly unknown[]): readonly unknown[] =>
+  list.every(isString) ? list.toSorted() : list
+
+const sameItems = (a: readonly unknown[], b: readonly unknown[]): boolean =>
+  a.every((item, k) => sameObserved(item, b[k]))
+
+const definedKeys = (fields: Readonly<Record<string, unknown>>): readonly string[] =>
+  Object.keys(fields).filter((key) => fields[key] !== undefined)
 
 /**
  * Returns true if two reported states or messages, or parts of them, have the same value. The order of
  * keys and of servers does not matter, because an adapter may take either from a hash table.
  */
-export const sameObserved = (a: unknown, b: unknown): boolean =>
-  a === b || deepEqual(normalize(a), normalize(b))
+export const sameObserved = (a: unknown, b: unknown): boolean => {
+  if (a === b) return true
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && sameItems(inOrder(a), inOrder(b))
+  if (!isObject(a) || !isObject(b)) return false
+  const keys = definedKeys(a)
+  return (
+    keys.every((key) => Object.hasOwn(b, key) && sameObserved(a[key], b[key])) &&
+    keys.length === definedKeys(b).length
+  )
+}

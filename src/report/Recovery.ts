@@ -2,9 +2,8 @@
 import type { RecoveryPhase } from '../fuzz/Recovery.ts'
 import { plural } from './Format.ts'
 
-const list = new Intl.ListFormat('en-US')
-
 const showPhase = ({ line, down, cut }: RecoveryPhase): string => {
+  const list = new Intl.ListFormat('en-US')
   const servers =
     down.length === 0
       ? 'every server is up'
