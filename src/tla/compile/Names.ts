@@ -62,12 +62,14 @@ export const versionOf = (lazy: Lazy, place: CodePlace): LazyVersion => {
   } else {
     const cell = context.fresh('c')
     const force = context.fresh('g')
+    const mayBranch = context.mayBranch(lazy.expr)
+    // An action creates these closures on every call, so the usual definition gets only one.
+    const isInlined = !mayBranch && block.declarations.length === 0
     declarations.push(
-      `let ${cell};const ${evaluate}=${arrow};const ${force}=()=>${cell}===undefined?${cell}=${evaluate}():${cell};`,
+      `let ${cell};${isInlined ? '' : `const ${evaluate}=${arrow};`}`,
+      `const ${force}=()=>${cell}===undefined?${cell}=${isInlined ? `(${body})` : `${evaluate}()`}:${cell};`,
     )
-    const peek = context.mayBranch(lazy.expr)
-      ? `(${cell}===undefined?${evaluate}():${cell})`
-      : `${force}()`
+    const peek = mayBranch ? `(${cell}===undefined?${evaluate}():${cell})` : `${force}()`
     created = { force: `${force}()`, cell, peek }
   }
   lazy.versions.set(scope.state + scope.next, created)

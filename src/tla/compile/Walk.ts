@@ -139,26 +139,31 @@ const bindersUsed = (expr: Expr): readonly Binder[] => {
   return used
 }
 
+/** Returns the binders of both lists, without repeats. Most expressions have so few that a `Set` would be slower. */
+const union = (a: readonly Binder[], b: readonly Binder[]): readonly Binder[] =>
+  b.length === 0 ? a : a.concat(b.filter((binder) => !a.includes(binder)))
+
+const without = (a: readonly Binder[], b: readonly Binder[]): readonly Binder[] =>
+  b.length === 0 ? a : a.filter((binder) => !b.includes(binder))
+
 const collectFree = (
   expr: Expr,
   visited: Set<OperatorDefinition>,
   isClosed: (definition: OperatorDefinition) => boolean,
-): Set<Binder> => {
-  const free = new Set(bindersUsed(expr))
+): readonly Binder[] => {
+  let free = bindersUsed(expr)
   // A LET's definitions are its children, and count as visited only inside it. In
   // `F(p) == LET h == p  g == F(0) + h IN ...`, the search of g first reaches h through F, which binds
   // p. It must visit h again to find that p is free in g.
   const local = expr.kind === 'Let' ? expr.definitions.filter((each) => !visited.has(each)) : []
   for (const definition of local) visited.add(definition)
-  for (const child of childrenOf(expr))
-    for (const binder of collectFree(child, visited, isClosed)) free.add(binder)
+  for (const child of childrenOf(expr)) free = union(free, collectFree(child, visited, isClosed))
   for (const definition of local) visited.delete(definition)
-  for (const binder of boundIn(expr)) free.delete(binder)
+  free = without(free, boundIn(expr))
   for (const definition of definitionsUsed(expr)) {
     if (visited.has(definition) || isClosed(definition)) continue
     visited.add(definition)
-    for (const binder of collectFree(definition.body, visited, isClosed))
-      if (!definition.params.includes(binder)) free.add(binder)
+    free = union(free, without(collectFree(definition.body, visited, isClosed), definition.params))
   }
   return free
 }
@@ -177,9 +182,9 @@ export const createFreeBinders = (): ((expr: Expr) => ReadonlySet<Binder>) => {
     // A recursive definition counts as open until its search has finished.
     closed.set(definition, false)
     const free = collectFree(definition.body, new Set([definition]), isClosed)
-    const result = [...free].every((binder) => definition.params.includes(binder))
+    const result = free.every((binder) => definition.params.includes(binder))
     closed.set(definition, result)
     return result
   }
-  return memoize((expr) => collectFree(expr, new Set(), isClosed))
+  return memoize((expr) => new Set(collectFree(expr, new Set(), isClosed)))
 }

@@ -6,7 +6,8 @@ import { maximumBrackets, maximumJunctions } from './Limits.ts'
 import { lineIndex, spanAt } from './Span.ts'
 import type { SourceText } from './Span.ts'
 
-const token = /"(?:[^"\\\n]|\\.)*"|\/\\|\\\/|∧|∨|<<|>>|[A-Za-z0-9_]+|\S/gu
+/** The junctions are escaped, because one character outside ASCII makes Node load the whole bundle more slowly. */
+const token = /"(?:[^"\\\n]|\\.)*"|\/\\|\\\/|\u2227|\u2228|<<|>>|[A-Za-z0-9_]+|\S/gu
 
 const openers: ReadonlySet<string> = new Set(['(', '[', '{', '<<', '⟨', '〈'])
 const closers: ReadonlySet<string> = new Set([')', ']', '}', '>>', '⟩', '〉'])
