@@ -24,11 +24,13 @@ export interface CoverageTracker {
 }
 
 const messageKeys = ['type', 'source', 'dest', 'term', ...Object.keys(allMessageFields)]
-const allFields = [
-  ...stateFields.map((name) => `state.${name}`),
-  ...messageKeys.map((name) => `message.${name}`),
-  ...messageKeys.map((name) => `sent.${name}`),
-]
+const allFields = (
+  [
+    ['state', stateFields],
+    ['message', messageKeys],
+    ['sent', messageKeys],
+  ] as const
+).flatMap(([group, keys]) => keys.map((key) => ({ group, key, name: `${group}.${key}` })))
 
 type Counts = Map<string, number>
 
@@ -46,10 +48,9 @@ export const createCoverageTracker = (options: Options): CoverageTracker => {
   // The search takes ServeRead only if a line names it or logs readIndex, and not always on the serving line.
   const actionCount = (name: ActionName): number =>
     Math.max(actions.get(name) ?? 0, name === 'ServeRead' && options.ReadIndex ? servingLines : 0)
-  const fieldCount = (name: string): number => {
-    const [group, key] = name.split('.') as [string, string]
-    return ({ state, message, sent }[group] ?? state).get(key) ?? 0
-  }
+  const groups = { state, message, sent }
+  const fieldCount = ({ group, key }: (typeof allFields)[number]): number =>
+    groups[group].get(key) ?? 0
   return {
     line: (line, taken) => {
       countKeys(state, line.state)
@@ -60,12 +61,16 @@ export const createCoverageTracker = (options: Options): CoverageTracker => {
     },
     report: () => ({
       fields: Object.fromEntries(
-        allFields.filter((name) => fieldCount(name) > 0).map((name) => [name, fieldCount(name)]),
+        allFields
+          .filter((field) => fieldCount(field) > 0)
+          .map((field) => [field.name, fieldCount(field)]),
       ),
       actions: Object.fromEntries(
         ACTIONS.filter((name) => actionCount(name) > 0).map((name) => [name, actionCount(name)]),
       ),
-      fieldsNeverObserved: allFields.filter((name) => fieldCount(name) === 0),
+      fieldsNeverObserved: allFields
+        .filter((field) => fieldCount(field) === 0)
+        .map(({ name }) => name),
       actionsNeverTaken: ACTIONS.filter(
         (name) => actionCount(name) === 0 && isPossible(name, options),
       ),

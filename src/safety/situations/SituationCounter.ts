@@ -125,17 +125,17 @@ export const createSituationCounter = (monitor: MonitorState): SituationCounter 
     ]),
   )
   const countOf = (name: Situation) => ({
-    [name]: {
-      steps: steps.get(name) ?? 0,
-      missing: missingInRun(monitor, name) ?? missing.get(name),
-    },
+    steps: steps.get(name) ?? 0,
+    missing: missingInRun(monitor, name) ?? missing.get(name),
   })
   return {
     add: (step) => {
       // If lines can be lost, the state before a step is unknown.
       if (monitor.header.mayLoseLines !== true) recognizers.get(step.server)?.(step)
     },
-    result: () =>
-      sumSituations(SITUATIONS.filter((name) => appliesToRun(monitor, name)).map(countOf)),
+    result: () => {
+      const names = SITUATIONS.filter((name) => appliesToRun(monitor, name))
+      return sumSituations([Object.fromEntries(names.map((name) => [name, countOf(name)]))])
+    },
   }
 }
