@@ -1,5 +1,7 @@
 /** Traces that first show a client's command after the line that appended it to the log. */
 import test from 'ava'
+import { createRewrite } from '../../../src/check/state/UnknownCommands.ts'
+import { createInterner, prefix } from '../../../src/tla/Embedding.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
@@ -155,4 +157,23 @@ test('simulated runs conform when ClientRequest lines omit their commands', asyn
     t.deepEqual(check({ ...trace, lines }), { conformance: 'conforms' }, `seed ${seed}`)
   }
   t.true(hidden > 0)
+})
+
+test('filling in the pending writes of a batch appends each entry once', (t) => {
+  const interner = createInterner()
+  const indexes = Array.from({ length: 100 }, (_, k) => k + 1)
+  const learned = indexes
+    .slice(10)
+    .map((index) => ({ term: 1, index, unknown: index, known: -index }))
+  let appends = 0
+  const append: typeof interner.append = (log, entry) => {
+    appends++
+    return interner.append(log, entry)
+  }
+  const rewrite = createRewrite({ ...interner, append }, learned)
+  const before = interner.sequence(indexes)
+  const after = interner.sequence(indexes.map((index) => (index > 10 ? -index : index)))
+  for (const length of [50, ...indexes])
+    t.true(rewrite(prefix(before, length)) === prefix(after, length))
+  t.is(appends, learned.length)
 })
