@@ -64,6 +64,11 @@ const inconclusiveReasons = {
     remedy:
       'declare an existing snapshot under "initial" in the header, or correct lastIncludedIndex',
   },
+  unknownBatch: {
+    reason: ({ perLine }) =>
+      `this line appends more than ${counted(perLine, 'command')} that it does not show`,
+    remedy: 'correct the index, log the entries in "logTail", or raise --per-line',
+  },
   contradictoryHeader: {
     reason: (_, server) => `the specification has no state that matches "initial" for ${server}`,
     remedy: 'correct "initial" in the header',

@@ -1,4 +1,5 @@
 /** The moves that append the commands of clients to a leader's log. */
+import { namesOf } from '../../trace/RaftTrace.ts'
 import {
   commandOf,
   entriesAt,
@@ -13,7 +14,7 @@ import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import { attemptWithArguments, commandsByIndex } from './Arguments.ts'
 import { isLargeBatch } from './Batches.ts'
 import type { LineSearch } from './CheckContext.ts'
-import { chain, isListedTwice, type SearchMove } from './Moves.ts'
+import { chain, isLeader, isListedTwice, type SearchMove } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
 import { attempt } from './Take.ts'
 
@@ -51,20 +52,33 @@ const skipCommands = (search: LineSearch, node: SearchNode, last: number): Searc
 
 const oneRequest: SearchMove = (search, node) => attemptWithArguments(search, node, 'ClientRequest')
 
-/** Returns true if the line's log may have grown by one batch. A huge index alone is more likely to be wrong. */
-const mayBeBatch = (search: LineSearch, node: SearchNode, size: number): boolean =>
-  search.line.args?.v === undefined &&
-  !isListedTwice(search, 'ClientRequest') &&
-  (size <= search.budget.left ||
-    rangesOf(search, node).some(({ entries }) => size <= entries.length))
+/** Returns the number of commands that one ClientRequest of the line must append. Below 2, it is no batch. */
+const batchSize = (search: LineSearch, node: SearchNode): number =>
+  search.line.args?.v === undefined && !isListedTwice(search, 'ClientRequest')
+    ? (lastIndexAfter(search, node) ?? 0) - lastIndex(node.view)
+    : 1
+
+/** Returns true if a batch that the line does not show exceeds the limit. One wrong index could otherwise fill the heap. */
+const isTooLarge = (search: LineSearch, node: SearchNode, size: number): boolean =>
+  size > search.limit && rangesOf(search, node).every(({ entries }) => entries.length < size)
+
+/** Returns true if the line may be a leader's batch that `clientRequest` does not append, because of its size. */
+export const mayHideHugeBatch = (search: LineSearch, node: SearchNode): boolean => {
+  const { line } = search
+  const { role = 'Leader', currentTerm = node.view.currentTerm } = line.state ?? {}
+  const names = namesOf(line)
+  const staysLeader = isLeader(node) && role === 'Leader' && currentTerm === node.view.currentTerm
+  const mayRequest = names.length === 0 ? !line.message : names.includes('ClientRequest')
+  return staysLeader && mayRequest && isTooLarge(search, node, batchSize(search, node))
+}
 
 /**
  * Takes ClientRequest until the log reaches its logged length, and at least once. Many
  * implementations append a batch of commands in one step. A line that lists the action several times lists each command.
  */
 export const clientRequest: SearchMove = (search, start) => {
-  const size = (lastIndexAfter(search, start) ?? 0) - lastIndex(start.view)
-  if (size < 2 || !mayBeBatch(search, start, size)) return oneRequest(search, start)
+  const size = batchSize(search, start)
+  if (size < 2 || isTooLarge(search, start, size)) return oneRequest(search, start)
   const last = lastIndex(start.view) + size
   // A principle may append an entry during a leadership transfer, when ClientRequest is disabled.
   const skips =

@@ -103,3 +103,42 @@ test('a group commit without actions is decided at every size', async (t) => {
 test('a large batch takes no more action instances than a small one', async (t) => {
   t.like(await checkText(groupCommit(3000, false, []), '--per-line', '100'), { code: 0 })
 })
+
+test('a batch that only the follower shows may have as many entries as --per-line', async (t) => {
+  const run = { shape: GROUP_COMMIT, options: [], omitted: ['sent', 'logTail'] } as const
+  const codeOf = async (size: number, isFaulty: boolean) =>
+    (await checkText(batchText(batchTrace({ ...run, size, isFaulty })), '--per-line', '200')).code
+  t.is(await codeOf(200, false), 0)
+  t.is(await codeOf(200, true), 1)
+  t.is(await codeOf(201, false), 3)
+})
+
+test('a huge batch that the leader does not show is inconclusive, unless it can be no batch', async (t) => {
+  const { header, lines } = batchTrace({
+    shape: GROUP_COMMIT,
+    size: 1,
+    options: [],
+    omitted: [],
+    isFaulty: false,
+  })
+  const check = (line: TraceLine) =>
+    checkText(batchText({ header, lines: [...lines.slice(0, 3), line] }))
+  const state = { lastLogIndex: 10_001 }
+  const request = { server: 's1', action: 'ClientRequest', state } as const
+  for (const line of [request, { server: 's1', state }]) {
+    const { code, stdout } = await check(line)
+    t.is(code, 3)
+    t.regex(stdout, /:5: this line appends more than 10000 commands that it does not show/)
+    t.regex(stdout, /Next: correct the index, log the entries in "logTail", or raise --per-line/)
+  }
+  const single = await check({ ...request, args: { v: 'x' } })
+  t.is(single.code, 1)
+  t.regex(single.stdout, /ClientRequest\.log-longer/)
+  const faulty: readonly TraceLine[] = [
+    { ...request, server: 's2' },
+    { ...request, action: 'AdvanceCommitIndex' },
+    { ...request, state: { ...state, role: 'Follower' } },
+    { ...request, state: { ...state, currentTerm: 2 } },
+  ]
+  for (const line of faulty) t.like(await check(line), { code: 1 }, JSON.stringify(line))
+})
