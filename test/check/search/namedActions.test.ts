@@ -112,7 +112,10 @@ test('a ClientRequest line may append a batch of commands, up to the logged log 
   t.is(await deviatingLine(...leads, takes({ lastLogIndex: 0 })), 5)
   t.is(await deviatingLine(...leads, takes({ lastLogIndex: 3 }, { args: { v: 'a' } })), 5)
   t.is(await deviatingLine(campaigns, takes({ lastLogIndex: 3 })), 3)
-  t.is(await deviatingLine(...leads, takes({ lastLogIndex: 1_000_000 })), 5)
+  t.is(
+    await deviatingLine(...leads, takes({ lastLogIndex: 1_000_000 })),
+    'this line appends more than 10000 commands that it does not show at line 5',
+  )
 })
 
 test('a line that logs only its server may have handled a message', async (t) => {
