@@ -14,7 +14,7 @@ if (process.argv.some(isWatchOption)) {
 
 export default {
   files: ['test/**/*.test.ts', '!**/*.slow.test.ts'],
-  extensions: { js: true, mjs: true, ts: 'module' },
+  extensions: ['js', 'mjs', 'ts'],
   require: ['./test/prepare.mjs'],
   watchMode: { ignoreChanges: ['**/*.ts', 'build/*/**/*', '{coverage,docs/site/build}/**'] },
   concurrency: 2,

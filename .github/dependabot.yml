@@ -12,9 +12,11 @@ updates:
       # The types must match the oldest supported version of Node.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
-      # This version crashes on Node 20.
-      - dependency-name: fs-native-extensions
-        versions: ['1.6.0']
+      # @fast-check/ava accepts only fast-check 4, and c8 only monocart-coverage-reports 2.
+      - dependency-name: fast-check
+        update-types: ['version-update:semver-major']
+      - dependency-name: monocart-coverage-reports
+        update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/check, /integrations/starter/.github/workflows]

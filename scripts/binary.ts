@@ -3,7 +3,7 @@
  * for machines without Node. The executable embeds the Node binary that runs this script, so it
  * works only on the same platform.
  *
- * https://nodejs.org/docs/latest-v20.x/api/single-executable-applications.html
+ * https://nodejs.org/docs/latest-v26.x/api/single-executable-applications.html
  */
 import { spawnSync } from 'node:child_process'
 import {
@@ -87,32 +87,22 @@ const nodeLicense = (): string => {
 export const buildExecutable = async (directory: string): Promise<string> => {
   const program = `${directory}/${PROGRAM}`
   const script = `${directory}/program.cjs`
-  const blob = `${directory}/program.blob`
-  const list = `${directory}/files.json`
   const settingsFile = `${directory}/settings.json`
   rmSync(directory, { recursive: true, force: true })
   const metafile = await bundle(script)
   const files = EMBEDDED.flatMap(filesOf).filter((file) => !file.startsWith('spec/proof/'))
-  writeFileSync(list, JSON.stringify(files))
   const embedded = Object.fromEntries(files.map((file) => [file, file] as const))
-  const assets = { 'files.json': list, 'program.cjs': script, ...embedded }
-  const settings = { main: script, output: blob, disableExperimentalSEAWarning: true, assets }
+  const assets = { 'program.cjs': script, ...embedded }
+  const settings = { main: script, output: program, disableExperimentalSEAWarning: true, assets }
   writeFileSync(settingsFile, JSON.stringify(settings))
-  run(process.execPath, '--experimental-sea-config', settingsFile)
-  copyFileSync(process.execPath, program)
-  const isMac = process.platform === 'darwin'
-  if (isMac) run('codesign', '--remove-signature', program)
-  const fuse = ['--sentinel-fuse', 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2']
-  const mac = isMac ? ['--macho-segment-name', 'NODE_SEA'] : []
-  const postject = 'node_modules/postject/dist/cli.js'
-  run(process.execPath, postject, program, 'NODE_SEA_BLOB', blob, ...fuse, ...mac)
-  if (isMac) run('codesign', '--sign', '-', program)
+  run(process.execPath, '--build-sea', settingsFile)
+  if (process.platform === 'darwin') run('codesign', '--sign', '-', program)
   writeFileSync(
     `${directory}/THIRD-PARTY-LICENSES`,
     [nodeLicense(), ...licensesIn(metafile, 'build/grammar')].join('\n\n\n'),
   )
   copyFileSync('LICENSE', `${directory}/LICENSE`)
-  for (const file of [script, blob, list, settingsFile]) rmSync(file)
+  for (const file of [script, settingsFile]) rmSync(file)
   return program
 }
 

@@ -23,7 +23,7 @@ import { fileURLToPath } from 'node:url'
 
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
-const [MIN_MAJOR, MIN_MINOR] = [20, 19]
+const MIN_NODE_MAJOR = 26
 
 const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples', 'private']
 const STAMP = join(root, 'build', '.stamp')
@@ -53,10 +53,7 @@ const run = (label, command, args, options = {}) => {
   }).finally(() => clearInterval(progress))
 }
 
-const isNodeTooOld = () => {
-  const [major, minor] = process.versions.node.split('.').map(Number)
-  return major < MIN_MAJOR || (major === MIN_MAJOR && minor < MIN_MINOR)
-}
+const isNodeTooOld = () => Number.parseInt(process.versions.node, 10) < MIN_NODE_MAJOR
 
 const packagesIn = (file) => {
   const path = join(root, file)
@@ -290,7 +287,7 @@ const installAndBuild = async (directories) => {
 export const makeReady = async (directories = ['.']) => {
   if (isNodeTooOld())
     return reportFailure(
-      `Node ${process.versions.node} is too old. Install version ${MIN_MAJOR}.${MIN_MINOR} or later.`,
+      `Node ${process.versions.node} is too old. Install version ${MIN_NODE_MAJOR} or later.`,
     )
   if (isFresh(inputFingerprint()) && directories.every(isInstalled)) return true
   const release = await acquireLock()

@@ -45,7 +45,7 @@ const checks: readonly Check[] = [
   {
     name: 'import rules (dependency-cruiser)',
     execute: tool(
-      'dependency-cruiser/bin/dependency-cruise.mjs',
+      'dependency-cruiser/bin/dependency-cruiser.mjs',
       'src',
       'test',
       'scripts',

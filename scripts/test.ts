@@ -16,7 +16,7 @@ import { printLine, reportError } from './running/CommandLine.ts'
 import { parseTestOptions, TEST_USAGE } from './running/TestOptions.ts'
 import { main as buildSite } from './site.ts'
 
-const AVA = 'node_modules/ava/entrypoints/cli.mjs'
+const AVA = 'node_modules/ava/entrypoints/cli.js'
 const PROGRESS_INTERVAL_MS = 10_000
 
 /** Returns the compiled files of a test file or directory, or none if it does not exist. */

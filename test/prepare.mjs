@@ -1,15 +1,11 @@
-/** Runs before each test file. It is JavaScript, so that it loads on Node 20 without a build. */
-import module from 'node:module'
+/** Runs before each test file. A compiled test must load only compiled modules. */
+import { enableCompileCache } from 'node:module'
 import test from 'ava'
 
-if (!test.meta.file.endsWith('.ts')) {
-  await import('../build/test/setUp.js')
-} else if (process.features.typescript) {
+if (test.meta.file.endsWith('.ts')) {
   // The cache saves stripping the types of unchanged files again.
-  module.enableCompileCache()
+  enableCompileCache()
   await import('./setUpSource.ts')
 } else {
-  throw new Error(
-    `Node ${process.versions.node} cannot run tests from source. Use Node 24 or later, or run "npm test -- FILE".`,
-  )
+  await import('../build/test/setUp.js')
 }

@@ -1,5 +1,5 @@
 /** Runs before each test file that runs from source, and keeps it from using stale build output. */
-import module, { type ResolveHook } from 'node:module'
+import { createRequire, registerHooks, type ResolveHookSync } from 'node:module'
 import test from 'ava'
 import { PACKAGE_ROOT } from '../src/cli/io/PackagePaths.ts'
 import { requireBuild } from './requireBuild.ts'
@@ -10,12 +10,12 @@ if (test.meta.file.endsWith('.slow.test.ts'))
 
 requireBuild('spec')
 
-const { exports: entryPoints } = module.createRequire(PACKAGE_ROOT)('./package.json') as {
+const { exports: entryPoints } = createRequire(PACKAGE_ROOT)('./package.json') as {
   readonly exports: Readonly<Record<string, string | { readonly default: string }>>
 }
 
 /** Resolves the package's entry points, which the examples import by name, to their sources. */
-const resolve: ResolveHook = (specifier, context, next) => {
+const resolve: ResolveHookSync = (specifier, context, next) => {
   const [name, ...path] = specifier.split('/')
   const target = name === 'raft-conformance' ? entryPoints[['.', ...path].join('/')] : undefined
   if (typeof target !== 'object') return next(specifier, context)
@@ -23,8 +23,4 @@ const resolve: ResolveHook = (specifier, context, next) => {
   return next(new URL(source, PACKAGE_ROOT).href, context)
 }
 
-// The types are those of Node 20, which does not have this function.
-const { registerHooks } = module as typeof module & {
-  readonly registerHooks: (hooks: { resolve: ResolveHook }) => void
-}
 registerHooks({ resolve })

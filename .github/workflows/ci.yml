@@ -10,7 +10,7 @@ permissions:
 
 jobs:
   stage:
-    name: ${{ matrix.stage }} (Node ${{ matrix.node }})
+    name: ${{ matrix.stage }}
     runs-on: ubuntu-latest
     # The slow stage needs about an hour of CPU time, and no other needs more than a quarter of that.
     timeout-minutes: ${{ matrix.stage == 'slow' && 120 || 45 }}
@@ -30,22 +30,18 @@ jobs:
           - browser
           - libraries
           - private
-        node: [24]
-        include:
-          - { stage: quick, node: 20 }
-          - { stage: quick, node: 26 }
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       # Java runs TLC, MicroRaft and the Java integrations.
       - uses: actions/setup-java@v5
         if: contains(fromJSON('["slow", "libraries", "oracles"]'), matrix.stage)
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # Go builds Porcupine, the Go libraries and the Go integrations.
       - uses: actions/setup-go@v6
         if: contains(fromJSON('["slow", "recorders", "libraries", "oracles", "faults"]'), matrix.stage)
@@ -73,7 +69,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm test -- test/platform.slow.test.ts
       - run: npm start -- --up-to 13000

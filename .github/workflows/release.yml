@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run build -- --binary
       - run: build/binary/raft-conformance check traces/examples/follower-commits-rightly.ndjson
       - run: tar -cJf raft-conformance-${{ matrix.platform }}.tar.xz -C build/binary .
@@ -47,7 +47,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - name: Check that the tag matches the package version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       # Provenance requires package.json to name the repository that builds the package.
@@ -67,10 +67,10 @@ jobs:
     permissions:
       id-token: write
     steps:
-      # Staged publishing needs npm 11.15 or later, which the latest Node 24 has.
+      # Staged publishing needs npm 11.15 or later, which the latest Node 26 has.
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           check-latest: true
       - uses: actions/download-artifact@v7
         with:

@@ -1,5 +1,9 @@
+import { registerHooks, type ResolveHookSync } from 'node:module'
 import { deferredHooks, deferredTests } from './DeferredAva.ts'
-import { redirectAva } from './RedirectAva.ts'
+
+/** Resolves `import 'ava'` to `DeferredAva`. */
+const redirectAva: ResolveHookSync = (specifier, context, next) =>
+  next(specifier === 'ava' ? new URL('DeferredAva.js', import.meta.url).href : specifier, context)
 
 /** Returns "raft › Log › " for raft/Log.test.js. Omits the name of the batch, which ava adds. */
 const titlePrefix = (batch: string, file: string): string =>
@@ -21,7 +25,7 @@ export const runBatch = async (
   batch: string,
   files: readonly string[],
 ): Promise<void> => {
-  redirectAva()
+  registerHooks({ resolve: redirectAva })
   const loaded = []
   for (const file of files) {
     await import(new URL(file, root).href)

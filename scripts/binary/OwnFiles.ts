@@ -5,7 +5,7 @@
  */
 import { promises as disk, type PathLike } from 'node:fs'
 import { relative, sep } from 'node:path'
-import { getAsset } from 'node:sea'
+import { getAsset, getAssetKeys } from 'node:sea'
 import { fileURLToPath } from 'node:url'
 
 export const {
@@ -22,7 +22,7 @@ export const {
 } = disk
 
 /** The paths of the embedded files, relative to the package root. */
-const names = JSON.parse(getAsset('files.json', 'utf8')) as readonly string[]
+const names = getAssetKeys().toSorted()
 
 /** Returns a path relative to the executable, or null if the path is not under the executable. */
 const embeddedName = (path: PathLike): string | null => {
@@ -41,7 +41,7 @@ export const readFile = async (
   encoding?: BufferEncoding,
 ): Promise<Buffer | string> => {
   const name = embeddedName(path)
-  if (name === null) return disk.readFile(path, encoding)
+  if (name === null) return disk.readFile(path, encoding ?? null)
   if (!names.includes(name)) throw notFound(path)
   const bytes = Buffer.from(getAsset(name))
   return encoding === undefined ? bytes : bytes.toString(encoding)

@@ -65,7 +65,7 @@ const parsed = new Map<string, SourceFile>()
 /** Parses a file only once, because the pages quote many declarations from the same few files. */
 export const parseTypeScript = (text: string): SourceFile => {
   const source =
-    parsed.get(text) ?? ts.createSourceFile('page.ts', text, ts.ScriptTarget.ES2023, true)
+    parsed.get(text) ?? ts.createSourceFile('page.ts', text, ts.ScriptTarget.ES2025, true)
   parsed.set(text, source)
   return source
 }

@@ -14,7 +14,7 @@ With NIGHTLY=1, the longest tests take the nightly workflow's additional inputs.
   -h, --help           Print this help
 
 ava's other options, such as --fail-fast, also work. "npx ava --help" lists them.
-On Node 24 or later, "npx ava FILE.ts" runs a quick test without compiling it.`
+"npx ava FILE.ts" runs a quick test without compiling it.`
 
 /** `--watch` is absent, because `scripts/run.mjs` handles it before the build. */
 const OWN_OPTIONS = {

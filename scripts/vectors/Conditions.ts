@@ -121,7 +121,7 @@ const SHARED_KEYS = ['span', 'binder', 'binders', 'params', 'at', 'self']
 
 const atLeastStateLevel = (level: Level): Level => (level === 0 ? 1 : level)
 
-interface MutatedSpec {
+export interface MutatedSpec {
   /** The specification with all mutations, and with the added variables `fault` and `Options`. */
   readonly specification: Specification
   /** The mutations in each action, including those in the definitions that the action uses. */

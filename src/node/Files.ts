@@ -48,7 +48,7 @@ export const truncateUnlessLink = (path: string, length: number): void => {
   }
 }
 
-/** Node 20 has no name for EDQUOT, and gives it the code "Unknown system error -122" on Linux. */
+/** Node has no name for EDQUOT, and gives it the code "Unknown system error -122" on Linux. */
 const quotaErrorCodec = t.type({ errno: t.literal(-constants.errno.EDQUOT) })
 const spaceErrorCodec = t.type({ code: t.keyof({ ENOSPC: null, EDQUOT: null }) })
 

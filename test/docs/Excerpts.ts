@@ -24,7 +24,7 @@ export const syntaxOf = (grammar: Grammar, definition: string): readonly string[
 const rulesIn = (source: string): Rules => {
   const code = ts.transpile(source, {
     module: ts.ModuleKind.CommonJS,
-    target: ts.ScriptTarget.ES2023,
+    target: ts.ScriptTarget.ES2025,
   })
   const load = runInThisContext(`(exports, require) => { ${code}; return exports }`) as (
     exports: object,

@@ -31,7 +31,7 @@ const definitionsOf = (module: string): readonly string[] =>
 /** Returns the names of a core module's top-level constants, which are its rules and helpers. */
 const constantsOf = (file: string): readonly string[] =>
   ts
-    .createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.ES2023, true)
+    .createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.ES2025, true)
     .statements.filter((statement) => ts.isVariableStatement(statement))
     .flatMap(({ declarationList }) => declarationList.declarations)
     .map(({ name }) => name.getText())

@@ -139,10 +139,7 @@ const install = (language: Language, directory: string): Skeleton => {
     mkdirSync('build/runners/rust', { recursive: true })
     symlinkSync(resolve('build/runners/rust'), join(directory, 'target'))
   }
-  if (language !== 'typescript') return skeletons[language]
-  // Node 20 cannot run TypeScript, so use the compiled skeleton.
-  copyFileSync('build/integrations/adapters/typescript/adapter.js', join(directory, 'adapter.js'))
-  return { files: ['adapter.js'], start: skeletons.typescript.start.replace(/\.ts$/, '.js') }
+  return skeletons[language]
 }
 
 const fillIn = (source: string, replacements: Readonly<Record<string, string>>): void => {

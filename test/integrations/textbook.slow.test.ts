@@ -6,7 +6,7 @@ import { run, withTemporaryDirectory } from '../../scripts/running/Process.ts'
 
 const SKELETON = 'integrations/adapters/typescript'
 const TSC_FLAGS =
-  '--ignoreConfig --strict --skipLibCheck --target es2023 --module nodenext --types node'
+  '--ignoreConfig --strict --skipLibCheck --target es2025 --module nodenext --types node'
 const TEXTBOOK = readFileSync('test/integrations/textbook/createServer.ts.in', 'utf8')
 
 /** Compiles the skeleton with `code` in place of its createServer. Returns the path of the program. */

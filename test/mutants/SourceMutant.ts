@@ -73,7 +73,7 @@ export const killByTest = ({
     await writeFile(weakened, replaceOnce(await readFile(weakened, 'utf8'), passage, replacement))
     const [testFile, name] = test
     const args = ['--tap', `build/test/${testFile}.test.js`, `--match=${name}`]
-    const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs')
+    const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.js')
     const output = await promisify(execFile)(process.execPath, [ava, ...args], {
       cwd: directory,
     }).then(

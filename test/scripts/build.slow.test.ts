@@ -35,7 +35,7 @@ const COPIED = [
   'test/setUpSource.ts',
 ]
 
-const AVA = 'node_modules/ava/entrypoints/cli.mjs'
+const AVA = 'node_modules/ava/entrypoints/cli.js'
 const PROGRAM = ['build/src/cli/bin.js', '--version']
 
 /** Returns a copy with new modification times. Its build fails at once, for lack of a tsconfig.json. */

@@ -14,7 +14,7 @@ const UNUSED = new Set([6133, 6192, 6196, 6198, 6199])
 
 /** Compiler options that skip imports and the standard library. Only local names are resolved. */
 const OPTIONS: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2023,
+  target: ts.ScriptTarget.ES2025,
   noLib: true,
   noResolve: true,
   noUnusedLocals: true,
@@ -25,7 +25,7 @@ const analyze = (text: string) => {
   const source = ts.createSourceFile(
     FILE,
     text,
-    { languageVersion: ts.ScriptTarget.ES2023, jsDocParsingMode: ts.JSDocParsingMode.ParseNone },
+    { languageVersion: ts.ScriptTarget.ES2025, jsDocParsingMode: ts.JSDocParsingMode.ParseNone },
     true,
   )
   const program = ts.createProgram([FILE], OPTIONS, {

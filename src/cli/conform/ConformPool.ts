@@ -44,7 +44,8 @@ export const startPool = async (workers: number): Promise<Pool> => {
       })
       const posted: PostedTask = { model, port: port2 }
       try {
-        const result: unknown = await pool.run(posted, { transferList: [port2] })
+        // tinypool takes an array, but derives its type from the wrong overload of `postMessage`.
+        const result: unknown = await pool.run(posted, { transferList: [port2] as never })
         return result as Either<Problem, ModelComparison>
       } finally {
         port1.close()

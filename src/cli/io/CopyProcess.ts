@@ -53,7 +53,7 @@ export const joinParent: Io['joinParent'] = (onMessage) => {
   process.on('message', (posted: { readonly message?: unknown }) => {
     if ('message' in posted) onMessage(posted.message)
     // Node throws if the channel closes while it delivers the messages that arrived during start-up.
-    else setImmediate(() => process.connected && process.disconnect())
+    else setImmediate(() => process.connected && process.disconnect?.())
   })
   return {
     send: (message) => post({ message }),

@@ -13,7 +13,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci --allow-git=root
       # Add a step here that runs your tests and writes their traces to raft-traces/. If each server
       # writes its own file, use one subdirectory per run.
