@@ -64,15 +64,13 @@ const PATTERNS: readonly Pattern[] = [
   },
 ]
 
-const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`)
-
 /** Returns patterns that match the given absolute paths, such as the path of this clone. */
 const localPatterns = (localPaths: readonly string[]): readonly Pattern[] =>
   localPaths
     .filter((path) => path.length > 1)
     .map((path) => ({
       message: 'a path is specific to this machine; use a relative path',
-      pattern: new RegExp(String.raw`(?<![\w/.-])${escapeRegExp(path)}(?![\w-])`),
+      pattern: new RegExp(String.raw`(?<![\w/.-])${RegExp.escape(path)}(?![\w-])`),
     }))
 
 /**

@@ -49,11 +49,10 @@ const MEANINGS = {
 
 const isSymbol = (text: string): text is keyof typeof MEANINGS => Object.hasOwn(MEANINGS, text)
 
-const escapeRegExp = (text: string): string => text.replace(/[\\|^$.*+?()[\]{}/]/g, '\\$&')
-
 const isWord = (symbol: string): boolean => /\w$/.test(symbol)
 
-const anyOf = (symbols: readonly string[]): string => symbols.map(escapeRegExp).join('|')
+const anyOf = (symbols: readonly string[]): string =>
+  symbols.map((symbol) => RegExp.escape(symbol)).join('|')
 
 const WORDS = anyOf(Object.keys(MEANINGS).filter(isWord))
 const PUNCTUATION = anyOf(Object.keys(MEANINGS).filter((symbol) => !isWord(symbol)))

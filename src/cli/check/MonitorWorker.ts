@@ -70,8 +70,7 @@ export const startMonitorWorker = (
   settings: MonitorSettings,
   onViolation: FeedOptions['onViolation'],
 ): RemoteMonitor & { readonly worker: WorkerThread } => {
-  let settle: (outcome: MonitorOutcome | undefined) => void
-  const outcome = new Promise<MonitorOutcome | undefined>((resolve) => (settle = resolve))
+  const { promise: outcome, resolve: settle } = Promise.withResolvers<MonitorOutcome | undefined>()
   const task: MonitorTask = { run: mapFiles(run, ({ file }) => file), settings }
   const worker = io.startWorker(task, (posted) => {
     const message = posted as MonitorMessage

@@ -101,8 +101,7 @@ export interface JobSetup {
  */
 export const startJobs = (io: Io, { options, searches, args, onFinding }: JobSetup) => {
   // An adapter's command may compile it, so the copies wait until the first one has responded.
-  let onResponse: (cluster: InitRequest) => void
-  const firstCluster = new Promise<InitRequest>((resolve) => (onResponse = resolve))
+  const { promise: firstCluster, resolve: onResponse } = Promise.withResolvers<InitRequest>()
   let saved = Promise.resolve()
   const save = (seed: number) => (finding: FuzzFinding) =>
     (saved = saved.then(() => onFinding(finding, seed)))

@@ -83,7 +83,6 @@ export const serveHere = (
   onMessage: (message: unknown) => void,
 ): ProgramCopy => {
   const { receive, close } = createServer(io, options, onMessage)
-  let disconnect: () => void
-  const exited = new Promise<void>((resolve) => (disconnect = resolve)).then(close)
-  return { send: receive, disconnect: () => disconnect(), exited }
+  const { promise: disconnected, resolve: disconnect } = Promise.withResolvers<void>()
+  return { send: receive, disconnect, exited: disconnected.then(close) }
 }

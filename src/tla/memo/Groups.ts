@@ -210,15 +210,9 @@ const plainRunner = (memoCompiler: MemoCompiler, next: Expr, path: Path) => {
   }
 }
 
-const groupBy = <T>(items: readonly T[], key: (item: T) => unknown): readonly (readonly T[])[] => {
-  const groups = new Map<unknown, T[]>()
-  for (const item of items) {
-    const group = groups.get(key(item))
-    if (group === undefined) groups.set(key(item), [item])
-    else group.push(item)
-  }
-  return [...groups.values()]
-}
+const groupBy = <T>(items: readonly T[], key: (item: T) => unknown): readonly (readonly T[])[] => [
+  ...Map.groupBy(items, key).values(),
+]
 
 /** The maximum number of subactions in a group that has no runtime quantifier. */
 const maxGroupSize = 12
