@@ -24,10 +24,14 @@ export const heapUse: Io['heap'] = () => {
   return { used, young, limit }
 }
 
-let gc: (() => void) | undefined
+let gc: NodeJS.GCFunction | undefined
 
+/**
+ * Collects garbage as V8 does just before it would abort. An ordinary collection leaves the old
+ * generation fragmented, so a run that fits in the heap could be reported as out of memory.
+ */
 export const collectGarbage: Io['collectGarbage'] = () => {
   if (gc === undefined) setFlagsFromString('--expose-gc')
-  gc ??= runInNewContext('gc') as () => void
-  gc()
+  gc ??= runInNewContext('gc') as NodeJS.GCFunction
+  gc({ type: 'major', execution: 'sync', flavor: 'last-resort' })
 }

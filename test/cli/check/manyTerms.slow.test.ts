@@ -36,7 +36,7 @@ const election = (term: number): readonly object[] => {
   ]
 }
 
-test('8,000 terms fit in a heap of 80 MB, and the first term is still remembered', (t) => {
+test('8,000 terms fit in a heap of 72 MB, and the first term is still remembered', (t) => {
   const secondVote = {
     type: 'RequestVoteResponse',
     source: 'c',
@@ -52,7 +52,7 @@ test('8,000 terms fit in a heap of 80 MB, and the first term is still remembered
   const program = fileURLToPath(runnableUrl('src/cli/bin.ts'))
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
-    ['--max-old-space-size=80', program, 'check', '-'],
+    ['--max-old-space-size=72', program, 'check', '-'],
     { input: lines.map((line) => JSON.stringify(line)).join('\n'), encoding: 'utf8' },
   )
   t.is(status, 1, stderr)
