@@ -1,9 +1,30 @@
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { resourceLimits } from 'node:worker_threads'
 import type { Io } from './Io.ts'
 
 /** The limit that V8 reports, which is the same for the lifetime of a thread. */
 const reportedLimit = getHeapStatistics().heap_size_limit
+
+/** The most that V8 reserves for the young generation by default. */
+const MAX_YOUNG_BYTES = 192 * 2 ** 20
+
+/**
+ * Returns the size of the old generation that this thread was started with, or else Infinity. V8 does
+ * not report it, and the estimate in `heapUse` is too high if the young generation never grows, as in a
+ * run that keeps all that it allocates. A size counts only if it explains the reported limit, because
+ * another flag may override it.
+ */
+const requestedLimit = (): number => {
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ')
+  const sizes = flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)
+  const limit = [resourceLimits.maxOldGenerationSizeMb, ...sizes.map(([, size]) => size)]
+    .map((megabytes) => Number(megabytes) * 2 ** 20)
+    .findLast((bytes) => bytes < reportedLimit && reportedLimit <= bytes + MAX_YOUNG_BYTES)
+  return limit ?? Infinity
+}
+
+const maxLimit = requestedLimit()
 
 /**
  * Measures the old generation of V8's heap, because V8 aborts when that generation cannot grow.
@@ -21,7 +42,7 @@ export const heapUse: Io['heap'] = () => {
     // The reported limit includes the young generation, which is 1.5 times the new space.
     if (isYoung) limit -= 1.5 * space.space_size
   }
-  return { used, young, limit }
+  return { used, young, limit: Math.min(limit, maxLimit) }
 }
 
 let gc: NodeJS.GCFunction | undefined
