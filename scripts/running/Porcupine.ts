@@ -38,7 +38,7 @@ export const hasGo = async (): Promise<boolean> => {
 export const buildPorcupine = async (): Promise<
   (history: readonly ClientOperation[]) => Promise<LinearizabilityVerdict>
 > => {
-  if (!(await hasGo())) throw new Error('Go is required to build Porcupine; install Go 1.22')
+  if (!(await hasGo())) throw new Error('Go is required to build Porcupine; install Go 1.27')
   mkdirSync('.judge', { recursive: true })
   const directory = join('scripts', 'running', 'linearizability')
   const built = await run('go', ['-C', directory, 'build', '-o', PROGRAM, '.'])

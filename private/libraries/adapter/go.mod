@@ -1,3 +1,3 @@
 module raft-conformance/libraries/adapter
 
-go 1.26
+go 1.27

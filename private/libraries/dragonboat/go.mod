@@ -1,7 +1,7 @@
 // The module path is inside dragonboat's so that Go allows importing its internal/raft package.
 module github.com/lni/dragonboat/v3/adapter
 
-go 1.26
+go 1.27
 
 require (
 	github.com/lni/dragonboat/v3 v3.3.8

@@ -85,8 +85,8 @@ func byKey(history []porcupine.Operation) [][]porcupine.Operation {
 
 var store = porcupine.Model{
 	Partition: byKey,
-	Init:      func() interface{} { return cell{} },
-	Step: func(state, request, out interface{}) (bool, interface{}) {
+	Init:      func() any { return cell{} },
+	Step: func(state, request, out any) (bool, any) {
 		before, response := state.(cell), out.(output)
 		return !response.known || response.before == before, apply(before, request.(input))
 	},

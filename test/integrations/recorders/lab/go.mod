@@ -1,6 +1,6 @@
 module lab
 
-go 1.25
+go 1.27
 
 // So that a seed given to math/rand counts.
 godebug randseednop=0
