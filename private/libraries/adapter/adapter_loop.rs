@@ -2,7 +2,7 @@
 //!
 //! Servers must be named s1, s2, and so on.
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 const AUTOMATIC_ACTIONS: &[&str] = &[

@@ -41,6 +41,7 @@ const programs: Readonly<Record<string, { build?: readonly string[]; run: readon
     run: ['java', '-cp', '.', 'Voter'],
   },
   Python: { run: [...PYTHON, `${PROGRAMS}/voter.py`] },
+  // The user's crate sets the recorder's edition, so this test uses an older one than ours.
   Rust: { build: ['rustc', '--edition=2021', `${PROGRAMS}/voter.rs`], run: ['./voter'] },
   TypeScript: {
     run: [process.execPath, resolve('build/test/integrations/recorders/own/voter.js')],

@@ -4,7 +4,7 @@
 //! it returns, without real timers or a real network. Standard output is reserved for responses, so
 //! log with `eprintln!`. docs/reference/adapter-protocol.md in raft-conformance defines the states
 //! and messages.
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::{backtrace::Backtrace, error::Error, io, mem, panic, process};

@@ -2,7 +2,7 @@
 //!
 //! Set `RAFT_BUG=VoteWithoutLogCheck` to inject a bug that skips the election restriction (§5.4.1).
 use crate::{items, text};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 fn has_bug() -> bool {

@@ -5,7 +5,7 @@
 
 mod cluster;
 
-use cluster::{finish, require, Call, Cluster, SECOND};
+use cluster::{Call, Cluster, SECOND, finish, require};
 use tokio::sync::mpsc::unbounded_channel;
 use tokio::time::sleep;
 

@@ -5,7 +5,7 @@
 
 mod cluster;
 
-use cluster::{finish, require, Cluster};
+use cluster::{Cluster, finish, require};
 use openraft::error::{Fatal, RaftError};
 
 #[tokio::main(flavor = "current_thread", start_paused = true)]

@@ -21,7 +21,7 @@ use std::time::Duration;
 use openraft::{ChangeMembers, Config, EmptyNode, SnapshotPolicy};
 use rand::rngs::StdRng;
 use rand::seq::IteratorRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::json;
 
 use network::{Message, Request};
@@ -57,7 +57,7 @@ struct Cluster {
 impl Cluster {
     fn new(seed: u64, forgets_votes: bool) -> Cluster {
         let mut random = StdRng::seed_from_u64(seed);
-        let voters: BTreeSet<Id> = (1..=random.gen_range(2..=5)).collect();
+        let voters: BTreeSet<Id> = (1..=random.random_range(2..=5)).collect();
         let header = json!({
             "implementation": {"name": "openraft", "version": "0.9.26"},
             "seed": seed,
@@ -72,18 +72,18 @@ impl Cluster {
             Recovery::SavedCommit,
             Recovery::PersistentMachine,
         ];
-        let recovery = recoveries[random.gen_range(0..3)];
+        let recovery = recoveries[random.random_range(0..3)];
         // A snapshot has eight bytes, and so up to three chunks.
-        let snapshot_max_chunk_size = [3, 4, 8][random.gen_range(0..3)];
+        let snapshot_max_chunk_size = [3, 4, 8][random.random_range(0..3)];
         let start = |id| {
             // openraft draws a node's timeout once. A range of one value makes the seed decide it.
-            let election_timeout = random.gen_range(150..300);
+            let election_timeout = random.random_range(150..300);
             let config = Config {
                 election_timeout_min: election_timeout,
                 election_timeout_max: election_timeout + 1,
-                max_payload_entries: random.gen_range(2..8),
-                snapshot_policy: SnapshotPolicy::LogsSinceLast(random.gen_range(6..30)),
-                max_in_snapshot_log_to_keep: random.gen_range(0..4),
+                max_payload_entries: random.random_range(2..8),
+                snapshot_policy: SnapshotPolicy::LogsSinceLast(random.random_range(6..30)),
+                max_in_snapshot_log_to_keep: random.random_range(0..4),
                 purge_batch_size: 2,
                 snapshot_max_chunk_size,
                 ..Config::default()
@@ -116,19 +116,19 @@ impl Cluster {
     }
 
     fn step(&mut self) {
-        let id = self.random.gen_range(SERVERS);
+        let id = self.random.random_range(SERVERS);
         let leaders = SERVERS.filter(|id| {
             self.servers[*id as usize - 1]
                 .membership_as_leader()
                 .is_some()
         });
         let leader = leaders.choose(&mut self.random).unwrap_or(id);
-        let target = if self.random.gen_bool(0.3) {
+        let target = if self.random.random_bool(0.3) {
             leader
         } else {
             id
         };
-        let sent = match self.random.gen_range(0..1000) {
+        let sent = match self.random.random_range(0..1000) {
             0..45 => self.write(leader),
             45..60 => self.read(leader),
             60..80 => self.change_membership(leader),
@@ -159,31 +159,34 @@ impl Cluster {
     /// Delivers, drops or duplicates a message. Prefers recent ones, so that a few get very late.
     fn deliver(&mut self) -> Vec<Message> {
         let count = self.in_flight.len();
-        let first = if self.random.gen_bool(0.5) {
+        let first = if self.random.random_bool(0.5) {
             count.saturating_sub(3)
         } else {
             0
         };
-        let message = self.in_flight.remove(self.random.gen_range(first..count));
+        let message = self
+            .in_flight
+            .remove(self.random.random_range(first..count));
         let is_cut =
             self.isolated.contains(&message.source) != self.isolated.contains(&message.dest);
-        if is_cut || self.random.gen_bool(0.03) {
+        if is_cut || self.random.random_bool(0.03) {
             return vec![];
         }
-        if self.random.gen_bool(0.03) {
+        if self.random.random_bool(0.03) {
             self.in_flight.extend(message.duplicate());
         }
         // Installing a snapshot takes several writes, and is too rare for `crash` to interrupt it.
-        if matches!(&message.request, Request::Chunk(it) if it.done) && self.random.gen_bool(0.1) {
+        if matches!(&message.request, Request::Chunk(it) if it.done) && self.random.random_bool(0.1)
+        {
             self.crash(message.dest);
         }
         self.server(message.dest).receive(message)
     }
 
     fn partition(&mut self, id: Id) -> Vec<Message> {
-        self.isolated = match self.random.gen_range(0..4) {
+        self.isolated = match self.random.random_range(0..4) {
             0 => [id].into(),
-            1 => [id, self.random.gen_range(SERVERS)].into(),
+            1 => [id, self.random.random_range(SERVERS)].into(),
             _ => BTreeSet::new(),
         };
         vec![]
@@ -191,7 +194,7 @@ impl Cluster {
 
     /// Crashes a server now, or at one of its next writes.
     fn crash(&mut self, id: Id) -> Vec<Message> {
-        match self.random.gen_range(0..6) {
+        match self.random.random_range(0..6) {
             writes @ 0..3 => self.server(id).storage.lock().writes_left = Some(writes),
             _ => self.server(id).crash(),
         }
@@ -252,13 +255,13 @@ impl Cluster {
         };
         let members: BTreeSet<Id> = membership.nodes().map(|(id, _)| *id).collect();
         let configs = membership.get_joint_config();
-        let other = self.random.gen_range(SERVERS);
+        let other = self.random.random_range(SERVERS);
         let mut voters: BTreeSet<Id> = members
             .iter()
             .copied()
-            .filter(|_| self.random.gen_bool(0.75))
+            .filter(|_| self.random.random_bool(0.75))
             .collect();
-        if configs.len() > 1 && self.random.gen_bool(0.7) {
+        if configs.len() > 1 && self.random.random_bool(0.7) {
             voters = configs[1].clone();
         }
         let (line, change) = if configs.len() == 1 && !members.contains(&other) {
@@ -267,7 +270,8 @@ impl Cluster {
                 line,
                 ChangeMembers::AddNodes([(other, EmptyNode {})].into()),
             )
-        } else if configs.len() == 1 && !configs[0].contains(&other) && self.random.gen_bool(0.3) {
+        } else if configs.len() == 1 && !configs[0].contains(&other) && self.random.random_bool(0.3)
+        {
             let line = json!({"action": "RemoveLearner", "args": {"j": name(other)}});
             (line, ChangeMembers::RemoveNodes([other].into()))
         } else if configs.len() > 1 {
@@ -277,7 +281,7 @@ impl Cluster {
             let line = json!({"action": "ChangeConfiguration", "args": {"newVoters": names(voters.clone())}});
             (line, voters.into())
         };
-        let retain = self.random.gen_bool(0.3);
+        let retain = self.random.random_bool(0.3);
         self.server(id).step(line, |raft| async move {
             raft.change_membership(change, retain).await
         })

@@ -4,13 +4,12 @@
 //! input and runs its tasks until they all wait. A crash drops the runtime, and so all of the tasks.
 
 use std::collections::BTreeMap;
-use std::future::Future;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc::{channel, Receiver, Sender};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::{Receiver, Sender, channel};
 
 use openraft::{Config, EmptyNode, Membership, ServerState};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use tokio::runtime::{Builder, Runtime};
 
 use crate::network::{Message, Network, Request, Response};

@@ -5,7 +5,7 @@
 
 use openraft::raft::AppendEntriesResponse;
 use openraft::{EmptyNode, EntryPayload, Membership, StoredMembership};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 use crate::network::{Message, Request, Response};
 use crate::{Entry, Id, LogId};

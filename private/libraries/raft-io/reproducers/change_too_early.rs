@@ -2,7 +2,7 @@
 
 mod cluster;
 
-use cluster::{finish, without, Cluster};
+use cluster::{Cluster, finish, without};
 use raft_io::Event;
 
 fn main() {

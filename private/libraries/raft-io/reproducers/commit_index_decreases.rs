@@ -2,7 +2,7 @@
 
 mod cluster;
 
-use cluster::{finish, setup_failed, without, Cluster};
+use cluster::{Cluster, finish, setup_failed, without};
 use raft_io::Event;
 
 fn main() {

@@ -2,7 +2,7 @@
 
 mod cluster;
 
-use cluster::{finish, Cluster};
+use cluster::{Cluster, finish};
 use raft_io::Event;
 
 fn main() {

@@ -2,7 +2,7 @@
 
 mod cluster;
 
-use cluster::{finish, setup_failed, Cluster};
+use cluster::{Cluster, finish, setup_failed};
 use raft_io::Event;
 
 fn main() {

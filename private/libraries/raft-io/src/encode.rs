@@ -2,7 +2,7 @@
 
 use crate::adapter_loop::name;
 use raft_io::{LogEntry, Message, Snapshot};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 pub fn configuration(voters: &[u64], learners: &[u64]) -> Value {
     let names = |ids: &[u64]| ids.iter().copied().map(name).collect::<Value>();

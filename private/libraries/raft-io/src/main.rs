@@ -5,10 +5,10 @@ mod adapter_loop;
 mod disk;
 mod encode;
 
-use adapter_loop::{id, items, name, text, Machine, Outcome, Read, Server, Step, Stop};
+use adapter_loop::{Machine, Outcome, Read, Server, Step, Stop, id, items, name, text};
 use disk::Disk;
 use raft_io::{Action, Event, MemoryLog, Message, RaftConfig, RaftLog, RaftNode};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 /// The maximum election timeout. The minimum is one tick, so a single tick ends a follower's
 /// contact with its leader, and almost never starts an election.

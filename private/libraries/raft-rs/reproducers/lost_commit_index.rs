@@ -3,7 +3,7 @@
 
 mod cluster;
 
-use cluster::{conclude, Cluster};
+use cluster::{Cluster, conclude};
 use raft::prelude::*;
 
 /// Crashes node 2 between the two writes of a `Ready`, or else after both of them.

@@ -3,7 +3,7 @@
 
 mod cluster;
 
-use cluster::{conclude, Cluster};
+use cluster::{Cluster, conclude};
 use raft::prelude::*;
 
 fn main() {

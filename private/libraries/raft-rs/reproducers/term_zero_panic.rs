@@ -3,9 +3,9 @@
 
 mod cluster;
 
-use cluster::{conclude, Cluster};
+use cluster::{Cluster, conclude};
 use raft::prelude::*;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 fn main() {
     let mut cluster = Cluster::new(3, 3);

@@ -15,12 +15,12 @@ mod reads;
 mod recording;
 mod server;
 
-use adapter_loop::{id, ids, items, name, text, Machine, Outcome, Read, Step, Stop};
+use adapter_loop::{Machine, Outcome, Read, Step, Stop, id, ids, items, name, text};
 use disk::Disk;
 use raft::eraftpb::{
     ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, Message, MessageType,
 };
-use raft::{Config, ProgressState, SnapshotStatus, StateRole, INVALID_ID};
+use raft::{Config, INVALID_ID, ProgressState, SnapshotStatus, StateRole};
 use reads::{Envelope, Reads};
 use recording::Recording;
 use serde_json::Value;

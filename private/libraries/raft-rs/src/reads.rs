@@ -5,9 +5,9 @@
 //! duplicated with it. A follower begins a read whenever it handles an AppendEntries request, and a
 //! leader handles the latest forwarded read at its next heartbeat. A confirmed read ends with its term.
 
-use raft::eraftpb::Message;
 use raft::ReadState;
-use serde_json::{json, Value};
+use raft::eraftpb::Message;
+use serde_json::{Value, json};
 use std::mem::take;
 
 /// A message that appears in the trace, and the read messages that travel with it.

@@ -1,7 +1,7 @@
 //! Reads a server's trace back, so that the adapter reports exactly the recorder's view.
 
 use crate::adapter_loop::{items, name};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
@@ -72,10 +72,11 @@ impl Recording {
                 self.unsent.clear();
             }
             let has_same_end = |field| line["state"][field] == self.state[field];
-            if has_same_end("lastLogIndex") && has_same_end("lastLogTerm") {
-                if let Some(tail) = self.state.get("logTail") {
-                    line["state"]["logTail"] = tail.clone();
-                }
+            if has_same_end("lastLogIndex")
+                && has_same_end("lastLogTerm")
+                && let Some(tail) = self.state.get("logTail")
+            {
+                line["state"]["logTail"] = tail.clone();
             }
             self.state = line["state"].take();
             self.unsent.extend(items(&line["sent"]).iter().cloned());
