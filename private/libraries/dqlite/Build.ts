@@ -17,6 +17,9 @@ const SKELETON = resolve('integrations/adapters/c')
 const RECORDER = resolve('integrations/recorders/c')
 const OUTPUT = resolve(BUILD_ROOT, 'dqlite')
 
+/** The GNU dialect also declares the POSIX functions. */
+const STANDARD = '-std=gnu23'
+
 const cFilesIn = (directory: string, excluded = /^$/): readonly string[] =>
   readdirSync(directory)
     .filter((file) => file.endsWith('.c') && !excluded.test(file))
@@ -70,7 +73,7 @@ const release = async (): Promise<readonly string[]> => {
 export const buildAdapter = async (): Promise<string> => {
   const program = join(OUTPUT, 'adapter')
   const version = `-DLIBRARY_VERSION="${VERSION}"`
-  const flags = ['-pthread', version, `-I${SKELETON}`, `-I${RECORDER}`]
+  const flags = [STANDARD, '-pthread', version, `-I${SKELETON}`, `-I${RECORDER}`]
   const sources = [...cFilesIn(HERE), join(SKELETON, 'protocol.c')]
   await runOrThrow('cc', ['-o', program, ...flags, ...sources, ...(await release())])
   return program
@@ -82,6 +85,6 @@ export const reproducer =
   async (isFixed: boolean): Promise<ProcessResult> => {
     const [program, source] = [join(OUTPUT, name), join(HERE, 'reproducers', name)]
     const library = await (isFixed ? checkOut(`${source}.patch`) : release())
-    await runOrThrow('cc', ['-o', program, `${source}.c`, ...library])
+    await runOrThrow('cc', [STANDARD, '-o', program, `${source}.c`, ...library])
     return run(program, [])
   }

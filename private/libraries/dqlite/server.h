@@ -73,7 +73,7 @@ void *arena_copy(const void *source, size_t size);
 // server.c
 
 // Prints a message and exits with code 1.
-_Noreturn void fail(const char *message);
+[[noreturn]] void fail(const char *message);
 // Starts a server from its disk, or bootstraps it with `initial` if that is not NULL.
 void server_start(struct server *s, const struct raft_configuration *initial);
 // Delivers a message, whose `server_id` and `server_address` name the sender.

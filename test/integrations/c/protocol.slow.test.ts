@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
-import { compilers } from './Compiler.ts'
+import { compilers, newestCompilers } from './Compiler.ts'
 
 const SAMPLE = String.raw` {"a":[-0.5e+3,10,true,false,null,{},[]], "\"\\\/\b\f\n\r\t":"é€\u0000\u00E9\u20ac"} `
 
@@ -103,3 +103,15 @@ for (const [language, compiler] of Object.entries(compilers)) {
     }),
   )
 }
+
+for (const [standard, compiler] of Object.entries(newestCompilers))
+  test.serial(`the skeleton and the recorder compile as ${standard} without warnings`, (t) => {
+    const sources = [
+      'integrations/adapters/c/adapter.c',
+      'integrations/adapters/c/protocol.c',
+      'test/integrations/recorders/own/voter.c',
+    ]
+    const options = { encoding: 'utf8', timeout: TEST_TIMEOUT_MS } as const
+    const { status, stderr } = spawnSync('env', [...compiler, '-fsyntax-only', ...sources], options)
+    t.is(status, 0, stderr)
+  })
