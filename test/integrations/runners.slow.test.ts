@@ -46,10 +46,11 @@ const runners: Readonly<Record<string, Runner>> = {
   Java: {
     bug: 'FollowerCommitsPastLastNewEntry',
     prepare: async () => {
-      const sha256 = '57928d6e5a6edeb2abd3770a8f95ba44dce45f3b23b7a9dc2b309c581552a78b'
-      const gson = await mavenJar('com.google.code.gson:gson:2.11.0', sha256, BUILT)
+      const sha256 = '96d3dd843dc2911de01cdabcd50064cb9e860353102a0a78c96fd833d396fc7d'
+      const gson = await mavenJar('com.google.code.gson:gson:2.15.0', sha256, BUILT)
       await build(
         'javac',
+        '--release=25',
         '-cp',
         gson,
         '-d',

@@ -295,7 +295,7 @@ public class Adapter {
     var response = new HashMap<String, Object>(host.report());
     response.put("state", server.state());
     response.put("digest", Json.format(commands));
-    response.put("executed", commands.isEmpty() ? null : commands.get(commands.size() - 1));
+    response.put("executed", commands.isEmpty() ? null : commands.getLast());
     return response;
   }
 

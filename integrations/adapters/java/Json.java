@@ -55,15 +55,17 @@ record Json(Object value) {
 
   /** Formats a value as one line of JSON. A value of another type, such as an enum, becomes a string. */
   static String format(Object value) {
-    if (value instanceof Json json) return format(json.value);
-    if (value == null || value instanceof Number || value instanceof Boolean) return String.valueOf(value);
-    if (value instanceof Collection<?> items) return items.stream().map(Json::format).collect(joining(",", "[", "]"));
-    if (value instanceof Map<?, ?> object)
-      return object.entrySet().stream()
+    return switch (value) {
+      case null -> "null";
+      case Json json -> format(json.value);
+      case Number _, Boolean _ -> value.toString();
+      case Collection<?> items -> items.stream().map(Json::format).collect(joining(",", "[", "]"));
+      case Map<?, ?> object -> object.entrySet().stream()
           .map(field -> format(field.getKey().toString()) + ":" + format(field.getValue()))
           .collect(joining(",", "{", "}"));
-    return value.toString().chars()
-        .mapToObj(c -> c < ' ' || c == '"' || c == '\\' ? "\\u%04x".formatted(c) : Character.toString(c))
-        .collect(joining("", "\"", "\""));
+      default -> value.toString().chars()
+          .mapToObj(c -> c < ' ' || c == '"' || c == '\\' ? "\\u%04x".formatted(c) : Character.toString(c))
+          .collect(joining("", "\"", "\""));
+    };
   }
 }

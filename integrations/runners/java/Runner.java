@@ -34,7 +34,7 @@ public class Runner {
       JsonObject expect) {}
 
   static void note(String heading, String name) {
-    NOTES.computeIfAbsent(heading, key -> new TreeSet<>()).add(name);
+    NOTES.computeIfAbsent(heading, _ -> new TreeSet<>()).add(name);
   }
 
   /**

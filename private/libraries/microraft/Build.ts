@@ -22,16 +22,16 @@ const JARS = {
     '3f7f1f1d03012afa0ea5d4837eafc4991af7730719c7124f8f14b8d39edf6403',
   ],
   slf4j: [
-    'org.slf4j:slf4j-api:1.7.36',
-    'd3ef575e3e4979678dc01bf1dcce51021493b4d11fb7f1be8ad982877c16a1c0',
+    'org.slf4j:slf4j-api:2.0.20',
+    '7e1446499b359675d8aabe6af2de86b85e72ae8a2a932c0b40d0e5ba57097439',
   ],
   annotations: [
     'com.google.code.findbugs:jsr305:3.0.2',
     '766ad2a0783f2687962c8ad74ceecc38a28b9f72a2d085ee438b7813e928d0c7',
   ],
   gson: [
-    'com.google.code.gson:gson:2.11.0',
-    '57928d6e5a6edeb2abd3770a8f95ba44dce45f3b23b7a9dc2b309c581552a78b',
+    'com.google.code.gson:gson:2.15.0',
+    '96d3dd843dc2911de01cdabcd50064cb9e860353102a0a78c96fd833d396fc7d',
   ],
 } as const
 
@@ -51,6 +51,7 @@ const compile = async (
   const classes = emptyDirectory(join(OUTPUT, name))
   await runOrThrow('javac', [
     ...JVM_FLAGS.map((flag) => `-J${flag}`),
+    '--release=25',
     '-d',
     classes,
     '-cp',

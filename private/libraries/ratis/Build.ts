@@ -17,7 +17,7 @@ export const VERSION = '3.3.0'
 const SOURCE = join(SOURCES, 'ratis')
 const BUILD = resolve(BUILD_ROOT, 'ratis')
 const JARS = join(BUILD, 'jars')
-const JARS_SHA256 = '27fa22e1ff52a66db905bc963e7e1a1c8bb56838562ed58479f6f89f510a41d9'
+const JARS_SHA256 = '5312186cde4a640275fe829a0ed4c7314d66b1aa97749b6dc0373aac77fbd7cf'
 /** The jars that start threads, block or read the clock. */
 const REWRITTEN = ['common', 'server', 'server-api'].map((name) =>
   join(JARS, `ratis-${name}-${VERSION}.jar`),

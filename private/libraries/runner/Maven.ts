@@ -42,7 +42,7 @@ export const mavenProject = (library: string, jars: string, expected: string) =>
     const classPath = [directory, join(jars, '*')].join(delimiter)
     await runOrThrow('javac', [
       ...JVM_FLAGS.map((flag) => `-J${flag}`),
-      '-proc:none',
+      '--release=25',
       '-cp',
       classPath,
       '-sourcepath',

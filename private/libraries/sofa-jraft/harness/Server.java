@@ -127,17 +127,15 @@ final class Server {
         Message request = packet.call().request();
         RpcContext context = new ResponseChannel(packet, outbox);
         step(packet, () -> {
-            if (request instanceof AppendEntriesRequest append) {
-                Message response = node.handleAppendEntriesRequest(append, new RpcRequestClosure(context));
-                if (response != null) context.sendResponse(response);
-            } else if (request instanceof RequestVoteRequest vote) {
-                new RequestVoteRequestProcessor(null).handleRequest(context, vote);
-            } else if (request instanceof InstallSnapshotRequest snapshot) {
-                new InstallSnapshotRequestProcessor(null).handleRequest(context, snapshot);
-            } else if (request instanceof TimeoutNowRequest timeoutNow) {
-                new TimeoutNowRequestProcessor(null).handleRequest(context, timeoutNow);
-            } else {
-                new ReadIndexRequestProcessor(null).handleRequest(context, (ReadIndexRequest) request);
+            switch (request) {
+                case AppendEntriesRequest append -> {
+                    Message response = node.handleAppendEntriesRequest(append, new RpcRequestClosure(context));
+                    if (response != null) context.sendResponse(response);
+                }
+                case RequestVoteRequest vote -> new RequestVoteRequestProcessor(null).handleRequest(context, vote);
+                case InstallSnapshotRequest snapshot -> new InstallSnapshotRequestProcessor(null).handleRequest(context, snapshot);
+                case TimeoutNowRequest timeoutNow -> new TimeoutNowRequestProcessor(null).handleRequest(context, timeoutNow);
+                default -> new ReadIndexRequestProcessor(null).handleRequest(context, (ReadIndexRequest) request);
             }
             // A pool task may send the response, which belongs to this step.
             for (awaitIdle(); !poolTasks.isEmpty(); awaitIdle()) poolTasks.remove().run();
