@@ -236,6 +236,7 @@ final class Observer {
         // These fields keep the checker from guessing an action for a line that has none.
         boolean hasNoAction = !input.containsKey("action");
         if (hasNoAction) state.putAll(fields("transferTarget", null, "readRound", readRound));
+        if ("BeginReadRound".equals(input.get("action"))) state.put("readRound", readRound);
         if (isFirst || hasNoAction || now.snapshotIndex != before.snapshotIndex)
             state.put("snapshot", fields("lastIncludedIndex", now.snapshotIndex, "lastIncludedTerm", now.snapshotTerm));
         if (state.containsKey("snapshot") || !now.log.equals(before.log)) state.put("logTail", logTail(now));
