@@ -1,5 +1,5 @@
 /** Builds the adapter and the reproducers for MicroRaft. Requires Java, Maven and `patch`. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { mavenJar } from '../../../scripts/running/Maven.ts'
 import { type ProcessResult, run, runOrThrow } from '../../../scripts/running/Process.ts'
@@ -85,7 +85,10 @@ const patchedSources = async (patch: string): Promise<readonly string[]> => {
   const files = readFileSync(patch, 'utf8').match(/(?<=^\+\+\+ b\/)\S+/gm) ?? []
   await runOrThrow('unzip', ['-q', await jar('sources'), ...files, '-d', directory])
   await runOrThrow('patch', ['-p1', '-d', directory, '-i', resolve(patch)])
-  return files.map((file) => join(directory, file))
+  const paths = files.map((file) => join(directory, file))
+  // An import in the release ends with two semicolons, which Java 21 and later reject.
+  for (const path of paths) writeFileSync(path, readFileSync(path, 'utf8').replace(/;;$/gm, ';'))
+  return paths
 }
 
 /** Returns a function that runs a reproducer. With the fix, the patched classes precede the released jar. */

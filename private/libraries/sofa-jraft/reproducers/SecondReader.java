@@ -70,6 +70,8 @@ public final class SecondReader {
         CompletableFuture<String> thrown = new CompletableFuture<>();
         RecordingStream events = new RecordingStream();
         events.enable("jdk.JavaExceptionThrow");
+        // Java 25 records no exceptions unless it also records errors.
+        events.enable("jdk.JavaErrorThrow");
         events.onEvent(event -> {
             String message = event.getString("message");
             if (message != null && message.contains(text)) thrown.complete(message);
