@@ -19,7 +19,7 @@ updates:
         update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions
-    directories: [/, /.github/actions/check, /integrations/starter/.github/workflows]
+    directories: [/, '/.github/actions/*', /integrations/starter/.github/workflows]
     schedule:
       interval: monthly
     groups:

@@ -11,7 +11,7 @@ permissions:
 jobs:
   stage:
     name: ${{ matrix.stage }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     # The slow stage needs about an hour of CPU time, and no other needs more than a quarter of that.
     timeout-minutes: ${{ matrix.stage == 'slow' && 120 || 45 }}
     strategy:
@@ -36,18 +36,8 @@ jobs:
         with:
           node-version: 26
           cache: npm
-      # Java runs TLC, MicroRaft and the Java integrations.
-      - uses: actions/setup-java@v5
-        if: contains(fromJSON('["slow", "libraries", "oracles"]'), matrix.stage)
-        with:
-          distribution: temurin
-          java-version: 25
-      # Go builds Porcupine, the Go libraries and the Go integrations.
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/toolchains
         if: contains(fromJSON('["slow", "recorders", "libraries", "oracles", "faults"]'), matrix.stage)
-        with:
-          go-version-file: test/benchmarks/etcd/go.mod
-          cache-dependency-path: '**/go.sum'
       # The proof stage installs Lean with micromamba.
       - uses: mamba-org/setup-micromamba@v3
         if: matrix.stage == 'proof'

@@ -33,7 +33,7 @@ jobs:
   long:
     needs: history
     if: github.event_name != 'schedule' || needs.history.outputs.passed != 'true'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     timeout-minutes: 350
     strategy:
       fail-fast: false
@@ -60,14 +60,7 @@ jobs:
         with:
           node-version: 26
           cache: npm
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - uses: actions/setup-go@v6
-        with:
-          go-version-file: test/benchmarks/etcd/go.mod
-          cache-dependency-path: '**/go.sum'
+      - uses: ./.github/actions/toolchains
       # The proof installs Lean with micromamba.
       - uses: mamba-org/setup-micromamba@v3
         if: contains(matrix.command, 'proof')

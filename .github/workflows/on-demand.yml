@@ -28,7 +28,7 @@ permissions:
 
 jobs:
   long:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     timeout-minutes: 350
     steps:
       - uses: actions/checkout@v6
@@ -40,14 +40,7 @@ jobs:
         with:
           node-version: 26
           cache: npm
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - uses: actions/setup-go@v6
-        with:
-          go-version-file: test/benchmarks/etcd/go.mod
-          cache-dependency-path: '**/go.sum'
+      - uses: ./.github/actions/toolchains
       - run: eval "$COMMAND"
         env:
           COMMAND: ${{ inputs.command }}
