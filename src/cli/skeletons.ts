@@ -45,6 +45,6 @@ export const skeletons = {
   typescript: {
     files: ['adapter.ts', 'package.json'],
     start: 'node raft-adapter/adapter.ts',
-    note: 'Node runs TypeScript from version 22.18. With an older version, or if your Raft uses syntax such as enums, replace "node" with "npx tsx".',
+    note: 'If your Raft uses syntax such as enums, replace "node" with "npx tsx".',
   },
 } as const satisfies Readonly<Record<string, Skeleton>>
