@@ -83,6 +83,6 @@ export const serveHere = (
   onMessage: (message: unknown) => void,
 ): ProgramCopy => {
   const { receive, close } = createServer(io, options, onMessage)
-  const { promise: disconnected, resolve: disconnect } = Promise.withResolvers<void>()
-  return { send: receive, disconnect, exited: disconnected.then(close) }
+  const { promise, resolve }: PromiseWithResolvers<void> = Promise.withResolvers()
+  return { send: receive, disconnect: resolve, exited: promise.then(close) }
 }
