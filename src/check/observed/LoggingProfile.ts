@@ -5,7 +5,7 @@
  */
 import type { Options } from '../../raft/Constants.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
+import { namesOf, sendCount, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { UndoLog } from '../UndoLog.ts'
 import { mayBeSeparateHeartbeat } from './ImpliedFields.ts'
 
@@ -64,6 +64,13 @@ export const showsNoInput = (line: TraceLine): boolean =>
 
 export const showsRounds = ({ state }: TraceLine): boolean =>
   (state?.readRound ?? state?.leaseWindow) !== undefined
+
+/** Returns true if a line may have sent entries, and shows nothing that reveals their number. */
+export const mayHideEntries = (line: TraceLine): boolean =>
+  line.sent === undefined ||
+  (line.state?.nextIndex === undefined &&
+    sendCount(line) === undefined &&
+    line.sent.some((m) => m.type === 'AppendEntriesRequest' && m.entries === undefined))
 
 const noteRequest = (undo: UndoLog, logged: LoggedRequests, m: ObservedMessage): void => {
   if (m.type !== 'AppendEntriesRequest' || logged.omitsFields) return

@@ -17,7 +17,7 @@ import { nextUnappliedChange } from './MembershipChanges.ts'
 import type { SearchNode } from './Path.ts'
 
 /** The search takes up to this many entries one by one, so that a report can show every step and attempt. */
-const SMALL_BATCH = 32
+export const SMALL_BATCH = 32
 
 /** Returns true if the search should skip ahead among `size` entries or writes. */
 export const isLargeBatch = ({ context }: LineSearch, size: number): boolean =>

@@ -6,9 +6,11 @@
 import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { fieldOf, textOf, typeOf } from '../observed/Records.ts'
-import { lastIncluded, type ServerView, termOfEntry } from '../observed/ServerView.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import { lastIncluded, lastIndex, type ServerView, termOfEntry } from '../observed/ServerView.ts'
 import type { MessageRange } from '../sent/MessageRows.ts'
-import type { CheckContext, LineSearch } from './CheckContext.ts'
+import type { LineSearch } from './CheckContext.ts'
 import { areRoundsOver } from './ReadRounds.ts'
 import { knownMatchIndex } from './Responses.ts'
 
@@ -53,9 +55,27 @@ const effectOfResponses = (
   return isStaleHint ? `reset ${round}` : undefined
 }
 
+/** Returns true if all requests in the range follow one entry, which the server does not have. */
+const lacksEntry = (view: ServerView, range: MessageRange): boolean => {
+  const [index = 0, term] = ['prevLogIndex', 'prevLogTerm'].map((name) => onlyValue(range, name))
+  return index > lastIncluded(view) && term !== undefined && termOfEntry(view, index) !== term
+}
+
+/** Returns true if only the received request can change the server's log and commitIndex on this line. */
+const onlyFollows = ({ actions = [] }: TraceLine, views: readonly ServerView[]): boolean =>
+  views.every((view) => textOf(view.role) === 'Follower') &&
+  actions.every((name) => name === 'UpdateTerm' || name === 'HandleAppendEntriesRequest')
+
+/** Returns the index at which the received request must end, if the line shows that it has made the log longer. */
+const appendedIndex = (line: TraceLine, views: readonly ServerView[]): number | undefined => {
+  const last = observedLastIndex(line.state) ?? 0
+  const isLonger = !line.state?.log && views.every((view) => lastIndex(view) < last)
+  return isLonger && onlyFollows(line, views) ? last : undefined
+}
+
 /** Returns a name for the effect of some requests of one term, if it is known to be the same for all. */
 const effectOfRequests = (
-  context: CheckContext,
+  { context, line }: LineSearch,
   range: MessageRange,
   views: readonly ServerView[],
   { prevLogIndex, entries }: ObservedMessage,
@@ -65,6 +85,13 @@ const effectOfRequests = (
   const commitsNothing = views.every(({ commitIndex }) => range.high('leaderCommit') <= commitIndex)
   if (prevLogIndex !== undefined && entries !== undefined && commitsNothing)
     return `append ${round}`
+  // `fitsLoggedState` lets only those requests pass that lead to the logged log and commitIndex.
+  const isDetermined = views.length === 1 && line.state?.commitIndex !== undefined
+  if (entries === undefined && isDetermined && appendedIndex(line, views)) return `extend ${round}`
+  const before = onlyValue(range, 'prevLogIndex')
+  // A follower that lacks the entry before a request rejects it, whatever its entries and leaderCommit.
+  if (entries === undefined && views.every((view) => lacksEntry(view, range)))
+    return `reject ${before} ${round}`
   if (round !== 'past') return undefined
   // A leader that only serves reads repeats the same heartbeat in every round.
   const values = ['prevLogIndex', 'entries', 'leaderCommit'].map((name) => onlyValue(range, name))
@@ -99,7 +126,7 @@ export const createRepeatFilter = (
     if (term === undefined) return undefined
     const effect = isResponse
       ? effectOfResponses(range, views, term)
-      : effectOfRequests(search.context, range, views, observed)
+      : effectOfRequests(search, range, views, observed)
     return effect && `${source} ${term} ${effect}`
   }
   const effects = new Set<string | undefined>()
@@ -124,27 +151,40 @@ const acceptsAll = (view: ServerView, range: MessageRange): boolean => {
   return term !== undefined && ends.every((index) => termOfEntry(view, index) === term)
 }
 
-/**
- * Returns a filter that rejects the AppendEntries requests whose response cannot be among the line's
- * logged sends. Returns undefined if the request's own fields already narrow the scan, or the sends
- * cannot.
- */
-export const fitsLoggedResponse = (
-  search: LineSearch,
-  { prevLogIndex, leaderCommit }: ObservedMessage,
+/** Returns a filter for the requests that can give a follower its logged last index and commitIndex. */
+const fitsLoggedState = ({ line }: LineSearch, views: readonly ServerView[]) => {
+  const { commitIndex } = line.state ?? {}
+  const last = appendedIndex(line, views)
+  const commits =
+    onlyFollows(line, views) && views.every((it) => it.commitIndex < (commitIndex ?? 0))
+  return (range: MessageRange): boolean => {
+    if (last === undefined && !commits) return true
+    if (views.every((view) => lacksEntry(view, range) || range.high('term') < view.currentTerm))
+      return false
+    const { low, high } = range
+    const [least, most] = [
+      low('prevLogIndex') + low('entries'),
+      high('prevLogIndex') + high('entries'),
+    ]
+    if (last !== undefined && (last < least || most < last)) return false
+    if (Math.min(low('leaderCommit'), least) > (commitIndex ?? Infinity)) return false
+    return !commits || Math.min(high('leaderCommit'), most) >= (commitIndex ?? 0)
+  }
+}
+
+/** Returns a filter for the requests whose response can be among the line's logged sends. */
+const fitsLoggedResponse = (
+  { context, line: { sent } }: LineSearch,
   views: readonly ServerView[],
-): ((range: MessageRange) => boolean) | undefined => {
-  const { context, line } = search
-  if (!isOrdinaryReceive(search) || !line.sent || (prevLogIndex ?? leaderCommit) !== undefined)
-    return undefined
+): ((range: MessageRange) => boolean) => {
+  if (sent === undefined) return () => true
   const mayAcknowledge = ({ low, high }: MessageRange, index: number | undefined): boolean =>
     index === undefined ||
     (index <= high('prevLogIndex') + high('entries') &&
       // With AsynchronousStorage, a response acknowledges only the durable part of a request.
       (context.options.AsynchronousStorage || index >= low('prevLogIndex') + low('entries')))
-  const responses = line.sent.filter(({ type }) => !type || type === 'AppendEntriesResponse')
+  const responses = sent.filter(({ type }) => !type || type === 'AppendEntriesResponse')
   return (range) =>
-    range.type !== 'AppendEntriesRequest' ||
     // A line can show a server that adopts a request's term, but has not responded yet.
     views.some(({ currentTerm }) => range.high('term') > currentTerm) ||
     responses.some(
@@ -152,4 +192,19 @@ export const fitsLoggedResponse = (
         (success !== false && mayAcknowledge(range, matchIndex)) ||
         (success !== true && !views.every((view) => acceptsAll(view, range))),
     )
+}
+
+/**
+ * Returns a filter that rejects the AppendEntries requests that cannot have the line's logged effects. Returns
+ * undefined if the request's own fields already narrow the scan.
+ */
+export const fitsLoggedEffects = (
+  search: LineSearch,
+  { prevLogIndex, leaderCommit, entries }: ObservedMessage,
+  views: readonly ServerView[],
+): ((range: MessageRange) => boolean) | undefined => {
+  if (!isOrdinaryReceive(search) || (entries && (prevLogIndex ?? leaderCommit) !== undefined))
+    return undefined
+  const filters = [fitsLoggedState(search, views), fitsLoggedResponse(search, views)]
+  return (range) => range.type !== 'AppendEntriesRequest' || filters.every((fits) => fits(range))
 }

@@ -95,9 +95,16 @@ const nextNotablePosition = (search: LineSearch, node: SearchNode, from: number)
   return firstPosition(from + 1, end, (position) => lastIndexAt(position) >= index)
 }
 
-/** Completes the writes through the next notable one. Only the last of them is evaluated. */
+/** Completes writes until the log at `position` is on disk. Only the last of them is evaluated. */
+const completeThrough = (search: LineSearch, node: SearchNode, position: number) => {
+  const { assign, vocabulary } = search.context
+  const stored = storedFrom(vocabulary.interner, node.view.stored, position - 1)
+  return attempt(search, assign(node, { stored }), 'CompleteWrite')
+}
+
+/** Completes the writes through the next notable one. */
 const completeBatch: SearchMove = (search, node) => {
-  const { context, line } = search
+  const { line } = search
   const { stored } = node.view
   const listed = (line.actions ?? []).filter((name) => name === 'CompleteWrite').length
   // The search must also stop early enough to leave the writes that the line lists.
@@ -106,8 +113,7 @@ const completeBatch: SearchMove = (search, node) => {
   )
   const durable = lastIncluded(node.view) + durableLengthAt(stored, position)
   if (durable > maxDurableIndex(search, mayReceiveTruncation(search))) return []
-  const remaining = storedFrom(context.vocabulary.interner, stored, position - 1)
-  return attempt(search, context.assign(node, { stored: remaining }), 'CompleteWrite')
+  return completeThrough(search, node, position)
 }
 
 /** Completes the oldest pending write, or in a large batch all writes through the next notable one. */
@@ -119,6 +125,19 @@ export const completeNext: SearchMove = (search, node) => {
   if (pending >= MAX_PENDING_WRITES) search.budget.left = 0
   const bound = maxDurableIndex(search, mayNameTruncation(search))
   return attempt(search, node, 'CompleteWrite').filter(({ view }) => durableIndex(view) <= bound)
+}
+
+/**
+ * Takes the CompleteWrite at position `k` of a line's list. Each write copies the list of the others, so in a
+ * large batch, the last of several consecutive occurrences completes them all.
+ */
+export const completeListedWrites = (search: LineSearch, node: SearchNode, k: number) => {
+  const { actions = [] } = search.line
+  if (!isLargeBatch(search, actions.length)) return attempt(search, node, 'CompleteWrite')
+  if (actions[k + 1] === 'CompleteWrite') return [node]
+  let count = 1
+  while (actions[k - count] === 'CompleteWrite') count++
+  return completeThrough(search, node, Math.min(count, node.view.stored.length) + 1)
 }
 
 /** Returns the nodes reached by completing zero or more of the pending writes, in order. */

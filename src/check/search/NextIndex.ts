@@ -12,6 +12,7 @@ import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { sendCount, type TraceLine } from '../../trace/RaftTrace.ts'
 import { setNextIndex } from '../principles/Indexes.ts'
+import { everyIndex, SMALL_BATCH } from './Batches.ts'
 import type { SearchNode } from './Path.ts'
 import { deviate } from './Take.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
@@ -22,20 +23,13 @@ import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 const mayDeviate = ({ context, tolerates }: LineSearch): boolean =>
   context.isNextIndexFree || tolerates !== 'nothing'
 
-/** Returns true if a line logs an AppendEntries request, but nothing that reveals its length. */
-const hidesEntryCount = (line: TraceLine): boolean =>
-  line.state?.nextIndex === undefined &&
-  sendCount(line) === undefined &&
-  (line.sent ?? []).some((m) => m.type === 'AppendEntriesRequest' && m.entries === undefined)
-
-/** Returns true if a line may have sent entries that it does not show. */
-export const mayHideEntries = (line: TraceLine): boolean =>
-  line.sent === undefined || hidesEntryCount(line)
-
 /** Returns the last index that unlogged requests may have moved nextIndex past, or 0 if none. */
-const lastPipelined = ({ context, line, i }: LineSearch, { view }: SearchNode): number => {
+const lastPipelined = (
+  { context, hidesPipelining, i }: LineSearch,
+  { view }: SearchNode,
+): number => {
   if (!context.options.Pipelining) return 0
-  if (mayHideEntries(line)) return lastIndex(view)
+  if (hidesPipelining) return lastIndex(view)
   return context.terms.get(i, view.currentTerm)?.lastPipelinedIndex ?? 0
 }
 
@@ -79,11 +73,56 @@ const canMoveNextIndex = (search: LineSearch, node: SearchNode, j?: Value): bool
 const advanceTo = (search: LineSearch, node: SearchNode, j: Value, N: number): SearchNode =>
   mayHaveAdvanced(search, node, j, N) ? (moveNextIndex(search, node, j, N)[0] ?? node) : node
 
-/** Returns a node for every value that nextIndex[j] may have. */
-const anyNextIndex = (search: LineSearch, node: SearchNode, j: Value): readonly SearchNode[] => {
-  if (!canMoveNextIndex(search, node, j)) return [node]
-  const first = peerIndex(node.view.matchIndex, j) + 1
-  const all = Array.from({ length: lastIndex(node.view) + 2 - first }, (_, k) => first + k)
+/**
+ * Returns true if a logged request may carry any part of a long backlog, the entries after index `before`. While a
+ * follower is down, trying each part of its backlog on every line would take quadratic time. The search tries a
+ * heartbeat instead, which is recorded as a wildcard.
+ */
+export const hidesBacklog = (
+  line: TraceLine,
+  { view }: SearchNode,
+  to: ObservedMessage,
+  before: number,
+): boolean =>
+  (sendCount(line) ?? to.entries) === undefined && lastIndex(view) - before > SMALL_BATCH
+
+/** Returns the entry counts to try for the logged AppendEntries request `to`. */
+export const entryCounts = (
+  { context, line, i }: LineSearch,
+  node: SearchNode,
+  j: Value,
+  to: ObservedMessage,
+): readonly number[] => {
+  const logged = sendCount(line) ?? to.entries?.length
+  if (logged !== undefined) return [logged]
+  const { view, unmatchedSends } = node
+  // If sends are not logged, `recordPossibleSends` later accounts for every count. A faulty server may send
+  // a request to itself, for which it has no nextIndex.
+  if (unmatchedSends === undefined || j === i) return [0]
+  const before = peerIndex(view.nextIndex, j) - 1
+  if (!hidesBacklog(line, node, to, before))
+    return everyIndex(0, Math.min(view.log.length, Math.max(0, lastIndex(view) - before)))
+  const next = line.state?.nextIndex?.[textOf(j) ?? '']
+  if (!context.options.Pipelining || next === undefined) return [0]
+  // A pipelined request ends where the follower's next one starts, or else before the logged nextIndex.
+  const following = unmatchedSends.find((m) => m !== to && m.dest === to.dest && m.type === to.type)
+  return [...new Set([0, Math.max(0, (following?.prevLogIndex ?? next - 1) - before)])]
+}
+
+/** Returns a node for every value that nextIndex[j] may have, or for the lowest if a wildcard covers the others. */
+const anyNextIndex = (
+  search: LineSearch,
+  node: SearchNode,
+  j: Value,
+  to: ObservedMessage,
+): readonly SearchNode[] => {
+  const { view } = node
+  const first = peerIndex(view.matchIndex, j) + 1
+  const lowest = Math.max(first, lastIncluded(view) + 1)
+  const all =
+    to.prevLogTerm === undefined && hidesBacklog(search.line, node, to, lowest - 1)
+      ? [...new Set([lowest, peerIndex(view.nextIndex, j)])]
+      : everyIndex(first, lastIndex(view) + 1)
   return all.flatMap((N) => moveNextIndex(search, node, j, N))
 }
 
@@ -122,7 +161,7 @@ export const beforeEntries = (
   }
   // No nextIndex lets Raft understate leaderCommit, as a heartbeat to a lagging follower may.
   if ((to.leaderCommit ?? Infinity) < node.view.commitIndex) return [node]
-  if (node.unmatchedSends !== undefined) return anyNextIndex(search, node, j)
+  if (node.unmatchedSends !== undefined) return anyNextIndex(search, node, j, to)
   // Unlogged sends need no branching here, because every possible send is recorded later. However,
   // this request shows that earlier requests have advanced nextIndex past the snapshot.
   return [advanceTo(search, node, j, lastIncluded(node.view) + 1)]
@@ -133,11 +172,11 @@ export const beforeEntries = (
  * unknown, they keep the earlier nextIndex as a lower bound, so that all lengths share one state.
  */
 export const afterEntries = (
-  { context, line }: LineSearch,
+  { context, line, hidesPipelining }: LineSearch,
   before: SearchNode,
   reached: readonly SearchNode[],
 ): readonly SearchNode[] =>
-  context.options.Pipelining && hidesEntryCount(line)
+  hidesPipelining && line.sent !== undefined
     ? reached.map((node) => context.assign(node, { nextIndex: before.view.nextIndex }))
     : reached
 

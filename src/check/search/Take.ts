@@ -3,11 +3,13 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
+import { isSend } from '../../trace/RaftTrace.ts'
 import { alternativesTo } from '../principles/Alternatives.ts'
 import { sendFreely } from '../principles/Messages.ts'
 import type { ActionOutcome, PartialStep } from '../principles/Step.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { field, textOf, typeOf } from '../observed/Records.ts'
+import { SMALL_BATCH } from './Batches.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
 import { type Mismatch, type PathStep, type SearchNode, withDeviations } from './Path.ts'
 
@@ -16,6 +18,21 @@ const counterpartOf = (observed: readonly ObservedMessage[], message: FunctionVa
   const hasType = (m: ObservedMessage) => !('type' in m) || m.type === typeOf(message)
   const at = observed.findIndex((m) => hasType(m) && m.dest === textOf(field(message, 'dest')))
   return at < 0 ? observed.findIndex(hasType) : at
+}
+
+/**
+ * Returns the logged sends to compare with a message. Send actions take them in order, so of a long list, only
+ * the first that can be theirs. Comparing each wrong message with all others would take quadratic time.
+ */
+const comparedSends = (
+  observed: readonly ObservedMessage[],
+  { action }: PathStep,
+  message: FunctionValue,
+) => {
+  if (observed.length <= SMALL_BATCH || !isSend(action)) return observed
+  const [type, dest] = [typeOf(message), textOf(field(message, 'dest'))]
+  const first = observed.find((m) => (m.type ?? type) === type && (m.dest ?? dest) === dest)
+  return first === undefined ? observed : [first]
 }
 
 /**
@@ -31,9 +48,11 @@ const follow = (
   let { unmatchedSends, mismatches } = node
   for (const message of sends) {
     if (unmatchedSends === undefined) break
-    let at = unmatchedSends.findIndex((logged) => matchesMessage(message, logged))
+    const observed = comparedSends(unmatchedSends, step, message)
+    const match = observed.find((logged) => matchesMessage(message, logged))
+    let at = match === undefined ? -1 : unmatchedSends.indexOf(match)
     if (at < 0) {
-      const mismatch: Mismatch = { _tag: 'SendsOther', ...step, message, observed: unmatchedSends }
+      const mismatch: Mismatch = { _tag: 'SendsOther', ...step, message, observed }
       budget.mismatches.push(mismatch)
       if (tolerates !== 'anything') return []
       mismatches = [...mismatches, mismatch]

@@ -19,8 +19,8 @@ export interface Overtaken {
 }
 
 export interface Links {
-  /** Records that the given line sent a message. */
-  readonly sent: (message: FunctionValue, line: number) => void
+  /** Records that the given line sent a message, or one of the requests that its wildcard represents. */
+  readonly sent: (message: FunctionValue, line: number, isWildcard?: boolean) => void
   /** Records that the given trace line of a server does not list the messages that it sent. */
   readonly markUnlogged: (server: Value, line: number) => void
   /**
@@ -67,17 +67,17 @@ const grown = (pairs: Int32Array): Int32Array => {
 const messageAt = ({ pairs }: Link, at: number): number => pairs[2 * at] as number
 const lineAt = ({ pairs }: Link, at: number): number => pairs[2 * at + 1] as number
 
-/** Returns the position of the first deliverable send of `message`, or -1 if there is none. */
-const firstDeliverable = (link: Link, message: number): number => {
+/** Returns the position of the first deliverable send with one of the numbers, or -1 if there is none. */
+const firstDeliverable = (link: Link, numbers: readonly number[]): number => {
   for (let at = link.next; at < link.size; at++)
-    if (messageAt(link, at) === message && !link.arrived.includes(at)) return at
+    if (numbers.includes(messageAt(link, at)) && !link.arrived.includes(at)) return at
   return -1
 }
 
 /** Searches from the newest send, because the link keeps its old sends until a delivery is certain. */
-const isDeliverable = (link: Link, message: number): boolean => {
+const isDeliverable = (link: Link, numbers: readonly number[]): boolean => {
   for (let at = link.size - 1; at >= link.next; at--)
-    if (messageAt(link, at) === message && !link.arrived.includes(at)) return true
+    if (numbers.includes(messageAt(link, at)) && !link.arrived.includes(at)) return true
   return false
 }
 
@@ -96,22 +96,22 @@ const deliver = (undo: UndoLog, link: Link, at: number, line: number): void => {
   undo.assign(link, 'last', { sentAt, receivedAt: line })
 }
 
-const lastSend = (link: Link, message: number): number | undefined => {
+const lastSend = (link: Link, numbers: readonly number[]): number | undefined => {
   for (let at = link.size - 1; at >= 0; at--)
-    if (messageAt(link, at) === message) return lineAt(link, at)
+    if (numbers.includes(messageAt(link, at))) return lineAt(link, at)
   return undefined
 }
 
 /**
  * Creates the order tracking for all links of a cluster.
  *
- * @param numberOf Returns a unique number for a message, or -1 if it was never sent.
+ * @param numbersOf See `SentMessages`.
  * @param mayPredateTrace Returns true if a message could have been sent before the trace, even if
  *   an identical message was also sent during it.
  */
 export const createLinks = (
   undo: UndoLog,
-  numberOf: (message: FunctionValue) => number,
+  numbersOf: (message: FunctionValue) => readonly number[],
   mayPredateTrace: MayPredateTrace,
 ): Links => {
   const links = new Map<Value, Map<Value, Link>>()
@@ -134,10 +134,10 @@ export const createLinks = (
     (lastUnloggedSend.get(source) ?? -1) >= (last?.sentAt ?? 0)
   const all = () => [...links.values()].flatMap((ofSource) => [...ofSource.values()])
   return {
-    sent: (message, line) => {
+    sent: (message, line, isWildcard = false) => {
       const link = linkOf(message)
       if (2 * link.size === link.pairs.length) link.pairs = grown(link.pairs)
-      link.pairs.set([numberOf(message), line], 2 * link.size)
+      link.pairs.set([numbersOf(message).at(isWildcard ? -1 : 0) as number, line], 2 * link.size)
       undo.assign(link, 'size', link.size + 1)
     },
     markUnlogged: (server, line) => undo.set(lastUnloggedSend, server, line),
@@ -145,9 +145,9 @@ export const createLinks = (
       const link = linkOf(message)
       if (link.last === undefined || hasUnloggedSends(fieldOf(message, 'source'), link))
         return undefined
-      const number = numberOf(message)
-      if (number >= 0 && isDeliverable(link, number)) return undefined
-      const line = number < 0 ? undefined : lastSend(link, number)
+      const numbers = numbersOf(message)
+      if (isDeliverable(link, numbers)) return undefined
+      const line = lastSend(link, numbers)
       const source = textOf(fieldOf(message, 'source')) ?? ''
       const dest = textOf(fieldOf(message, 'dest')) ?? ''
       return {
@@ -170,7 +170,7 @@ export const createLinks = (
       const isSentInTrace = link.last !== undefined || !mayPredateTrace(only)
       const isCertain =
         another === undefined && isSentInTrace && !hasUnloggedSends(fieldOf(only, 'source'), link)
-      const at = isCertain ? firstDeliverable(link, numberOf(only)) : -1
+      const at = isCertain ? firstDeliverable(link, numbersOf(only)) : -1
       if (at < 0) undo.assign(counts, 'notCompared', counts.notCompared + 1)
       else {
         undo.assign(counts, 'compared', counts.compared + 1)

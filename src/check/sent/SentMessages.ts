@@ -40,7 +40,7 @@ export interface SentMessages {
   readonly add: (message: FunctionValue, log: SequenceValue) => void
   /**
    * Records that a leader may have sent `heartbeat`, or the same request with any number of entries
-   * from `log`. Used for lines that do not log their sends.
+   * from `log`. Used for lines that do not log their sends, or the entries in them.
    *
    * @param orLater If true, also includes the requests with any higher prevLogIndex in `log`.
    */
@@ -51,8 +51,11 @@ export interface SentMessages {
   readonly addDivergent: (message: FunctionValue) => void
   readonly isDivergent: (message: FunctionValue) => boolean
   readonly has: (message: FunctionValue) => boolean
-  /** Returns a unique number for a message that was added, or -1 for any other message. */
-  readonly numberOf: (message: FunctionValue) => number
+  /**
+   * Returns the unique number of a message if it was added, followed by those of the wildcards that represent
+   * it, from the narrowest to the broadest.
+   */
+  readonly numbersOf: (message: FunctionValue) => readonly number[]
   /**
    * Returns the sent AppendEntries request that has the same fields as `heartbeat` but carries the
    * given number of entries, or undefined if there is none. The entries and prevLogTerm are read
@@ -66,7 +69,7 @@ export interface SentMessages {
    * @param observed A partially logged message, used as a cheap filter. Visited messages may still
    *   fail to match it.
    * @param isNeeded Returns false if no message in a range needs a visit. It also gets an upper bound
-   *   for their `numberOf`. It is not asked about the messages from divergent lines.
+   *   for their `numbersOf`. It is not asked about the messages from divergent lines.
    */
   readonly forEachTo: (
     dest: Value,
@@ -236,26 +239,33 @@ const createWildcards = (
   ): boolean => {
     const head = row[0] as number
     if ((head & anyEntriesFlag) === 0) return visit(row)
-    const expand = (one: Int32Array): boolean =>
-      !filter(one, one, Infinity) || everyRow(one, filter, observed, visit)
     const heartbeat = decodeRow(row)
     const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat)) as SequenceValue
     const last = lastCovered(heartbeat, log.length)
-    if ((head & anyIndexFlag) === 0) {
-      const maxEntries = last - (row[prevLogIndexSlot] as number)
-      const plain = row.with(0, head & ~anyEntriesFlag)
-      const [least, most] = narrowed(0, maxEntries, observed.entries?.length)
-      for (let n = least; n <= most; n++) if (!expand(plain.with(entriesSlot, n))) return false
-      return true
+    const number = rows.numberOf(row)
+    const plain = row.with(0, head & ~wildcardFlags)
+    const [fewest, most] = narrowed(0, Infinity, observed.entries?.length)
+    const rowAt = (before: number, count: number): Int32Array => {
+      const one = plain.with(prevLogIndexSlot, before).with(entriesSlot, count)
+      return (head & anyIndexFlag) === 0 ? one : one.with(prevLogTermSlot, termAt(log, before))
     }
-    const first = mustGet(earliest, rows.numberOf(row)) + 1
-    const [lowest, highest] = narrowed(first, last, observed.prevLogIndex)
-    for (let before = lowest; before <= highest; before++) {
-      const following = row.with(0, head & ~anyIndexFlag).with(prevLogIndexSlot, before)
-      following[prevLogTermSlot] = termAt(log, before)
-      if (!expand(following)) return false
+    // Halving the ranges lets the filter skip most of a long backlog at once.
+    const everyIn = (first: number, end: number, least: number, atMost: number): boolean => {
+      const limit = Math.min(atMost, last - first)
+      if (first > end || least > limit) return true
+      if (!filter(rowAt(first, least), rowAt(end, limit), number)) return true
+      const [before, count] = [(first + end) >> 1, (least + limit) >> 1]
+      if (first < end)
+        return everyIn(first, before, least, limit) && everyIn(before + 1, end, least, limit)
+      if (least === limit) return visit(rowAt(first, least))
+      return everyIn(first, end, least, count) && everyIn(first, end, count + 1, limit)
     }
-    return true
+    const own = row[prevLogIndexSlot] as number
+    const [first, end] =
+      (head & anyIndexFlag) === 0
+        ? [own, own]
+        : narrowed(mustGet(earliest, number) + 1, last, observed.prevLogIndex)
+    return everyIn(first, end, fewest, most)
   }
   /**
    * Returns true if `row` is a wildcard for any number of entries, and a broader wildcard row (for
@@ -267,6 +277,10 @@ const createWildcards = (
     decodeRow,
     everyRow,
     isRepeated,
+    numbersOf: (message: FunctionValue): readonly number[] => [
+      rows.numberOf(anyEntriesRow(message)),
+      matchesAnyIndexRow(message) ? rows.numberOf(anyIndexRow(message)) : -1,
+    ],
     has: (message: FunctionValue): boolean => {
       if (!rows.has(anyEntriesRow(message)) && !matchesAnyIndexRow(message)) return false
       const end = prevLogIndexOf(message) + (fieldOf(message, 'entries') as SequenceValue).length
@@ -334,13 +348,8 @@ export const createSentMessages = (
     forEachTo: (dest, visit, observed = {}, isNeeded) => {
       for (const message of verbatimTo(dest)) if (!isSnapshot(message) && !visit(message)) return
       const fits = rowFilter(observed)
-      const filter: RowFilter = (low, high, newest) => {
-        // A message that a wildcard represents may also have been added later.
-        const highestNumber = ((low[0] as number) & anyEntriesFlag) === 0 ? newest : Infinity
-        return (
-          fits(low, high) && isNeeded?.(rangeOfRows(servers, low, high), highestNumber) !== false
-        )
-      }
+      const filter: RowFilter = (low, high, newest) =>
+        fits(low, high) && isNeeded?.(rangeOfRows(servers, low, high), newest) !== false
       rows.each(
         listsOf(dest, observed),
         filter,
@@ -349,10 +358,11 @@ export const createSentMessages = (
           wildcards.everyRow(row, filter, observed, (one) => visit(wildcards.decodeRow(one))),
       )
     },
-    numberOf: (message) => {
-      const at = verbatim.has(message) ? [...verbatim].indexOf(message) : -1
-      if (at >= 0) return firstVerbatimNumber + at
-      return isSnapshot(message) ? -1 : rows.numberOf(encode(message))
+    numbersOf: (message) => {
+      if (verbatim.has(message)) return [firstVerbatimNumber + [...verbatim].indexOf(message)]
+      if (isSnapshot(message)) return []
+      const broader = isAppend(message) ? wildcards.numbersOf(message) : []
+      return [rows.numberOf(encode(message)), ...broader].filter((number) => number >= 0)
     },
     rewriteLogs: logs.rewrite,
     keepLog: logs.keep,

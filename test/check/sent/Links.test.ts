@@ -21,7 +21,7 @@ const ofS2 = (line: number): LineLocation => ({ server: 's2', line })
 const links = (undo = createUndoLog()) =>
   createLinks(
     undo,
-    (m) => m.values[m.domain.items.length - 1] as number,
+    (m) => [m.values[m.domain.items.length - 1] as number],
     () => false,
   )
 
