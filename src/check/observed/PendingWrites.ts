@@ -33,6 +33,10 @@ const truncationsIn = (stored: SequenceValue): readonly Truncation[] => {
   return all
 }
 
+/** Returns the number of entries that the oldest pending write keeps, or undefined if it removes none. */
+export const keptByTruncation = (stored: SequenceValue): number | undefined =>
+  truncationsIn(stored).find(({ position }) => position === 2)?.kept
+
 /** Returns the number of entries in the log at `position`. */
 export const lengthAt = (stored: SequenceValue, position: number): number =>
   (at(stored, position) as SequenceValue).length

@@ -66,6 +66,7 @@ const shownDurableIndex = ({ line: { state, sent = [] } }: PartialStep): number 
 
 /**
  * Completes only a part of the oldest write, if the whole would make more entries durable than the line shows.
+ * The part may be only the write's truncation, but a sync that changes nothing on disk is not a part.
  *
  * @param completed the step after the whole write
  */
@@ -74,7 +75,7 @@ export const completePartOfWrite = (
   completed: PartialStep,
 ): PartialStep | undefined => {
   const n = shownDurableIndex(step)
-  return durableIndex(step.view) < n && n < durableIndex(completed.view)
-    ? take(step, 'write-partly-completed', 'CompletePartOfWrite', step.server, n)
-    : undefined
+  if (n >= durableIndex(completed.view)) return undefined
+  const partly = take(step, 'write-partly-completed', 'CompletePartOfWrite', step.server, n)
+  return partly?.view.stored === step.view.stored ? undefined : partly
 }

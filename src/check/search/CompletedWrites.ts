@@ -5,6 +5,7 @@ import {
   durableLengthAt,
   endOfAppends,
   firstPosition,
+  keptByTruncation,
   lengthAt,
   storedFrom,
 } from '../observed/PendingWrites.ts'
@@ -128,12 +129,29 @@ export const completeNext: SearchMove = (search, node) => {
 }
 
 /**
+ * Takes a line's CompleteWrite. If the write replaces entries, and the line cannot show whether the sync covered only
+ * their deletion, the write may stay pending. Otherwise, a second sync or a crash would be a false alarm.
+ */
+export const completeNamedWrite: SearchMove = (search, node) => {
+  const { context, line, i } = search
+  const kept = keptByTruncation(node.view.stored)
+  const whole = attempt(search, node, 'CompleteWrite')
+  const [done] = whole
+  if (!done || kept === undefined || !namesOf(line).includes('CompleteWrite')) return whole
+  if (line.state?.durableIndex !== undefined && durableIndex(done.view) > durableIndex(node.view))
+    return whole
+  const n = lastIncluded(node.view) + kept
+  const { state } = context.run('CompletePartOfWrite', [i, n], node.state) ?? done
+  return [...whole, { ...done, state, view: context.viewOf(state, i) }]
+}
+
+/**
  * Takes the CompleteWrite at position `k` of a line's list. Each write copies the list of the others, so in a
  * large batch, the last of several consecutive occurrences completes them all.
  */
 export const completeListedWrites = (search: LineSearch, node: SearchNode, k: number) => {
   const { actions = [] } = search.line
-  if (!isLargeBatch(search, actions.length)) return attempt(search, node, 'CompleteWrite')
+  if (!isLargeBatch(search, actions.length)) return completeNamedWrite(search, node)
   if (actions[k + 1] === 'CompleteWrite') return [node]
   let count = 1
   while (actions[k - count] === 'CompleteWrite') count++

@@ -9,7 +9,7 @@ import { isSend } from '../../trace/RaftTrace.ts'
 import { type InputName, isPossible } from '../../mapping/Correspondence.ts'
 import { applyEntries, takeSnapshot } from './AppliedEntries.ts'
 import { clientRequest, lastIndexAfter, sessionRequest } from './ClientRequests.ts'
-import { rulesOutWrite } from './CompletedWrites.ts'
+import { completeNamedWrite, rulesOutWrite } from './CompletedWrites.ts'
 import { attemptWithArguments } from './Arguments.ts'
 import {
   advanceCommitIndex,
@@ -110,6 +110,8 @@ export const takeNamedAction = (
       return m === undefined ? [] : handleAppendEntries(search, node, m)
     case 'HandleInstallSnapshotRequest':
       return m === undefined ? [] : handleInstallSnapshot(search, node, m)
+    case 'CompleteWrite':
+      return completeNamedWrite(search, node)
     case 'ClientRequest':
       return clientRequest(search, node)
     case 'SessionRequest':

@@ -72,6 +72,7 @@ for (const [trace, expected] of Object.entries({
   'stale-timeout-now': ['suspicious campaigned-without-cause'],
   'busy-follower': ['benign request-rejected'],
   'silent-denial': ['benign request-rejected'],
+  'truncation-synced-first': ['benign write-partly-completed'],
   'crash-after-truncation': ['benign response-omitted', 'benign log-repaired'],
 }))
   test(`${trace} has only the deviations ${expected.join(' and ')}`, async (t) => {
