@@ -248,7 +248,8 @@ const recordMessage = (
     const byTerm = sender === step.server ? latestKnownTerm(step) : Infinity
     recordSnapshot(monitor, m, { at, byTerm }, false)
   }
-  for (const { configuration } of m.entries ?? []) noteConfiguration(monitor.logs, configuration)
+  for (const { configuration } of m.entries ?? [])
+    noteConfiguration(monitor.logs, configuration, at)
   if (m.term === undefined) return undefined
   const fact = { m, term: m.term, sender, at }
   recordContents(monitor, step, fact)

@@ -12,6 +12,7 @@ import {
   lastPhaseStartOf,
   type RunStep,
   snapshotIndexOf,
+  stepsOf,
 } from '../runner/RunSteps.ts'
 
 const votersIn = ({ configuration }: ObservedState): readonly string[] =>
@@ -23,8 +24,8 @@ const latestOf = (states: ReadonlyMap<string, ObservedState>): ObservedState =>
     (a, b) => (b.lastLogTerm ?? 0) - (a.lastLogTerm ?? 0) || lastIndexOf(b) - lastIndexOf(a),
   )[0] ?? {}
 
-/** Returns true if a leader has just committed an entry that exactly half of four or more voters store. */
-export const halfCommits = atLastStep(({ server, message, before, after, sent }) => {
+/** Returns true if a leader commits an entry that exactly half of four or more voters store. */
+const commitsWithHalf = ({ server, message, before, after, sent }: RunStep): boolean => {
   // A crash hides the state, but the leader's requests still show its commitIndex.
   const committed = Math.max(after.commitIndex ?? 0, ...sent.map((m) => m.leaderCommit ?? 0))
   const stores = (j: string): boolean =>
@@ -37,7 +38,20 @@ export const halfCommits = atLastStep(({ server, message, before, after, sent })
     voters.length > 2 &&
     2 * voters.filter(stores).length === voters.length
   )
-})
+}
+
+const showsChange = ({ action, message, state }: TraceLine): boolean =>
+  action === 'AddServer' ||
+  action === 'RemoveServer' ||
+  [...(message?.entries ?? []), ...(state?.logTail?.entries ?? [])].some((it) => it.configuration)
+
+/**
+ * Returns true if half of the voters have just committed an entry, or did so before a membership change that
+ * ends the run. The monitor reports such a commit only once it sees a change.
+ */
+export const halfCommits = (run: Pick<RunResult, 'lines'>): boolean =>
+  atLastStep(commitsWithHalf)(run) ||
+  (run.lines.slice(-1).some(showsChange) && stepsOf(run).some(commitsWithHalf))
 
 /** Returns true if a leader has just served a read that exactly half of four or more voters confirmed. */
 export const halfConfirmsRead = ({ lines }: Pick<RunResult, 'lines'>): boolean => {

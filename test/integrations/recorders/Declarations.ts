@@ -83,9 +83,9 @@ interface Heard {
 const unexplainedProgress = (
   { line, before, after }: { line: TraceLine; before: ObservedState; after: ObservedState },
   heard: Heard,
-  othersNeeded: number,
+  othersNeeded: { votes: number; replicas: number },
 ): string | undefined => {
-  if (heard.grants.size < othersNeeded) return `${line.server} leads without logged votes`
+  if (heard.grants.size < othersNeeded.votes) return `${line.server} leads without logged votes`
   const [peer] =
     Object.entries(line.state?.matchIndex ?? {}).find(
       ([id, index]) => index > (heard.acknowledged.get(id) ?? 0),
@@ -94,7 +94,7 @@ const unexplainedProgress = (
   const { commitIndex = 0 } = after
   const replicas = [...heard.acknowledged.values()].filter((index) => index >= commitIndex)
   const commits = before.role === 'Leader' && commitIndex > (before.commitIndex ?? Infinity)
-  return commits && replicas.length < othersNeeded
+  return commits && replicas.length < othersNeeded.replicas
     ? `commitIndex rises to ${commitIndex} without logged responses`
     : undefined
 }
@@ -109,7 +109,10 @@ function* everyCountedResponseIsLogged(
   // A cluster that changes its voters has at least two, unless a logged configuration shows only one.
   const majority = Math.floor(initialVoters.length / 2)
   const fewest = lines.some(showsSoleVoter) ? 0 : Math.min(1, majority)
-  const othersNeeded = lines.some(changesVoters) ? fewest : majority
+  // Half of an even number of fixed voters may commit.
+  const othersNeeded = lines.some(changesVoters)
+    ? { votes: fewest, replicas: fewest }
+    : { votes: majority, replicas: Math.ceil(initialVoters.length / 2) - 1 }
   const byTerm = new Map<string, Heard>()
   for (const step of withStates(lines)) {
     const { server, message, at } = step.line

@@ -240,8 +240,9 @@ const REPLICATION = {
     const isPending = server.role === 'Leader' && server.durableIndex < index
     const stores = (id: string) =>
       history.of(id).stored.get(entry) && !(isPending && id === server.id)
-    // With fixed voters, it is enough that the servers without the entry are not a quorum.
-    if (!world.has('SingleServerChanges') && !world.has('JointConsensus'))
+    const entries = [server.log, ...history.leaderLogs.values()].flat()
+    // Until the voters change, it is enough that the servers without the entry are not a quorum.
+    if (entries.every(({ configuration }) => configuration === undefined))
       return (
         isQuorum(
           votersAt(world, server),
