@@ -27,12 +27,12 @@ import {
   showView,
 } from '../reasons/Divergence.ts'
 import { createLineSearch, observable, rootNode, stepFrom } from '../search/CheckContext.ts'
-import { endsInterruptedStep, searchInterruptedStep } from '../search/InterruptedStep.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { receivedBy, reconstructMessage } from '../search/Received.ts'
-import { searchLine } from '../search/Search.ts'
+import { CLOSEST } from '../search/Strategy.ts'
 import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
+import { search } from '../state/CurrentSearch.ts'
 import { deviationNamesOf, withCauseFirst } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
 import { losesOwnEntries, startsMatchAtSnapshot } from './KnownDesigns.ts'
@@ -53,15 +53,8 @@ const distance = (line: TraceLine, { actions, mismatches }: SearchNode): number 
 
 /** Returns the path with the fewest mismatches, or undefined if the line's input is not enabled. */
 const closestStep = (checkerState: CheckerState, line: TraceLine): SearchNode | undefined => {
-  const { context, limits, interruptedSteps } = checkerState
-  const options = { limit: limits.perLine, tolerates: 'anything' } as const
-  const states = statesOf(checkerState, line.server)
-  const restarts = endsInterruptedStep(line)
-    ? searchInterruptedStep(context, states, line, options, interruptedSteps.get(line.server)).nodes
-    : []
-  const paths = restarts.length > 0 ? restarts : searchLine(context, states, line, options).nodes
-  const [closest] = paths
-    .map((node) => ({ node, distance: distance(line, node) }))
+  const [closest] = search(checkerState, line, CLOSEST)
+    .nodes.map((node) => ({ node, distance: distance(line, node) }))
     .toSorted(
       (a, b) => a.distance - b.distance || a.node.deviations.length - b.node.deviations.length,
     )
@@ -79,10 +72,10 @@ const decreasesOf = (checkerState: CheckerState, line: TraceLine): readonly Reas
   const { context } = checkerState
   const actions = namesOf(line)
   if (receivedBy(line) !== undefined || actions.includes('Restart')) return []
-  const search = createLineSearch(context, line, 0)
+  const unmatched = createLineSearch(context, line, 0)
   const [differences = []] = statesOf(checkerState, line.server)
     .map((state) => {
-      const of = observable(context, rootNode(search, state))
+      const of = observable(context, rootNode(unmatched, state))
       return stateDifferences(of, line.state ?? {}).filter(
         ({ field, direction }) =>
           GROWING_FIELDS.includes(field) && (direction === 'lower' || direction === 'shorter'),
@@ -138,12 +131,12 @@ const fitsSender = (checkerState: CheckerState, m: ObservedMessage): boolean => 
   const { context } = checkerState
   const { type, source, term } = m
   if (source === undefined || term === undefined) return false
-  const search = createLineSearch(context, { server: source }, 0)
-  const record = context.terms.get(search.i, type === 'PreVoteRequest' ? term - 1 : term)
+  const sender = createLineSearch(context, { server: source }, 0)
+  const record = context.terms.get(sender.i, type === 'PreVoteRequest' ? term - 1 : term)
   if (record === undefined || record.unloggedSender !== undefined) return false
-  const past = record.asFollower && context.stateOf(record.asFollower, search.i)
+  const past = record.asFollower && context.stateOf(record.asFollower, sender.i)
   return [...statesOf(checkerState, source), past].some(
-    (state) => state && trueMessage(stepFrom(search, rootNode(search, state)), m),
+    (state) => state && trueMessage(stepFrom(sender, rootNode(sender, state)), m),
   )
 }
 

@@ -13,6 +13,7 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckerState } from '../state/CheckerState.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { searchLine, type LineSearchResult } from '../search/Search.ts'
+import { BENIGN } from '../search/Strategy.ts'
 
 /**
  * Searches for action sequences that match a line, starting from the server's fallback state.
@@ -25,7 +26,7 @@ export const searchFromFallback = (
   const fallbackState = fallbackStates.get(line.server)
   const found =
     fallbackState &&
-    searchLine(context, [fallbackState], line, { limit: limits.perLine, tolerates: 'benign' })
+    searchLine(context, [fallbackState], line, { limit: limits.perLine, strategy: BENIGN })
   return found?.nodes.length === 0 ? undefined : found
 }
 

@@ -20,8 +20,8 @@ import type { SearchNode } from './Path.ts'
 export const SMALL_BATCH = 32
 
 /** Returns true if the search should skip ahead among `size` entries or writes. */
-export const isLargeBatch = ({ context }: LineSearch, size: number): boolean =>
-  size > SMALL_BATCH || context.skipsInSmallBatches
+export const isLargeBatch = ({ strategy }: LineSearch, size: number): boolean =>
+  size > SMALL_BATCH || strategy.skipsAhead
 
 /** Returns the index after which a whole log must start, if the line also shows where it ends. */
 const impliedSnapshotIndex = ({ log, ...state }: ObservedState): number | undefined => {
@@ -92,8 +92,8 @@ export const indexesToTry = (
 const MAX_HIDDEN_VALUES = 1000
 
 /**
- * Returns the values to try for an unlogged readIndex or snapshot, which only a later line can refute. Once a line
- * has exceeded a limit, these are only the notable indexes. A later line that shows a skipped snapshot is a benign
+ * Returns the values to try for an unlogged readIndex or snapshot, which only a later line can refute. If the search
+ * skips ahead, these are only the notable indexes. A later line that shows a skipped snapshot is a benign
  * deviation, and one that shows a skipped readIndex is inconclusive (`CurrentSearch.ts`).
  */
 export const hiddenIndexes = (
@@ -102,7 +102,7 @@ export const hiddenIndexes = (
   first: number,
   last: number,
 ): readonly number[] => {
-  if (search.context.skipsInSmallBatches) return indexesToTry(search, node, first, last)
+  if (search.strategy.skipsAhead) return indexesToTry(search, node, first, last)
   if (last - first < MAX_HIDDEN_VALUES) return everyIndex(first, last)
   search.budget.left = 0
   return []

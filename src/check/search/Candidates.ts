@@ -31,9 +31,9 @@ const onlyValue = ({ low, high }: MessageRange, name: string): number | undefine
  * Returns true if the search allows no deviation, and the server handles the message in its state from
  * before the line. A line that lists a Restart first, for example, handles it with a lower commitIndex.
  */
-const isOrdinaryReceive = ({ tolerates, line }: LineSearch): boolean => {
+const isOrdinaryReceive = ({ strategy, line }: LineSearch): boolean => {
   const [first] = (line.actions ?? []).filter((name) => name !== 'UpdateTerm')
-  return tolerates === 'nothing' && (first === undefined || first.startsWith('Handle'))
+  return !strategy.mayDeviate && (first === undefined || first.startsWith('Handle'))
 }
 
 /** Returns a name for the effect of some responses of one term, if it is known to be the same for all. */

@@ -31,7 +31,7 @@ const rangesOf = ({ commandSource }: LineSearch, { view }: SearchNode) =>
  * at an uncertain command, or at another kind of entry, which a principle may append.
  */
 const skipCommands = (search: LineSearch, node: SearchNode, last: number): SearchNode => {
-  const { context, tolerates } = search
+  const { context, strategy } = search
   const { interner, entry } = context.vocabulary
   const commandsAt = commandsByIndex(search, node)
   const ranges = rangesOf(search, node)
@@ -43,7 +43,7 @@ const skipCommands = (search: LineSearch, node: SearchNode, last: number): Searc
   for (let index = lastIndex(node.view) + 1; index < last; index++) {
     const [command, another] = commandsAt(index)
     if (command === undefined || another !== undefined) break
-    if (tolerates !== 'nothing' && isOtherKind(index)) break
+    if (strategy.mayDeviate && isOtherKind(index)) break
     log = interner.append(log, entry(node.view.currentTerm, command))
     if (context.options.AsynchronousStorage) stored = interner.append(stored, log)
   }

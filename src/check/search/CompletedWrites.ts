@@ -26,8 +26,8 @@ const MAX_PENDING_WRITES = 2_000
 const TRUNCATING_REQUESTS: readonly string[] = ['AppendEntriesRequest', 'InstallSnapshotRequest']
 
 /** Returns an upper bound for durableIndex during the line. Only discarding entries can lower it. */
-const maxDurableIndex = ({ line, tolerates }: LineSearch, mayTruncate: boolean): number =>
-  mayTruncate || tolerates !== 'nothing' ? Infinity : (line.state?.durableIndex ?? Infinity)
+const maxDurableIndex = ({ line, strategy }: LineSearch, mayTruncate: boolean): number =>
+  mayTruncate || strategy.mayDeviate ? Infinity : (line.state?.durableIndex ?? Infinity)
 
 const mayNameTruncation = ({ line }: LineSearch): boolean => {
   const names = namesOf(line)
@@ -53,12 +53,12 @@ export const rulesOutWrite = (search: LineSearch, { view }: SearchNode): boolean
   lastIncluded(view) + durableLengthAt(view.stored, 2) > maxDurableIndex(search, false)
 
 /** Returns true if the line names a restart, or receives no message and may hide a restart. */
-export const mayRestart = ({ line, tolerates }: LineSearch, { view }: SearchNode): boolean => {
+export const mayRestart = ({ line, strategy }: LineSearch, { view }: SearchNode): boolean => {
   const names = namesOf(line)
   if (names.length > 0) return names.includes('Restart')
   // In Raft, a restart forgets all commits after the snapshot, so a line that applies such entries has none.
   const { commitIndex = 0, lastApplied = 0 } = line.state ?? {}
-  return tolerates !== 'nothing' || Math.max(commitIndex, lastApplied) <= lastIncluded(view)
+  return strategy.mayDeviate || Math.max(commitIndex, lastApplied) <= lastIncluded(view)
 }
 
 /** Returns true if a line may send a response without showing its matchIndex. */
@@ -82,7 +82,7 @@ const needsEveryWrite = (search: LineSearch, node: SearchNode): boolean => {
   if (search.line.state?.durableIndex !== undefined) return false
   if (isListedTwice(search, 'CompleteWrite')) return true
   if (!isLeader(node)) return hidesMatchIndex(search)
-  if (hidesReadIndex(search) && !search.context.skipsInSmallBatches) return true
+  if (hidesReadIndex(search) && !search.strategy.skipsAhead) return true
   return durableIndex(node.view) >= lowestHiddenCommit(search)
 }
 

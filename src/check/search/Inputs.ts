@@ -25,6 +25,7 @@ import { isUnlikelyInput } from './GuessedInputs.ts'
 import { INPUTS, inputTraits } from './InputTraits.ts'
 import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
+import { EXACT } from './Strategy.ts'
 import { attempt, receive } from './Take.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 
@@ -80,7 +81,7 @@ const handleInstallSnapshot = (search: LineSearch, node: SearchNode, m: Function
   const written = context.assign(node, {
     stored: context.vocabulary.interner.sequence([stored.last]),
   })
-  const early = receive({ ...search, tolerates: 'nothing' }, written, name, m)
+  const early = receive({ ...search, strategy: EXACT }, written, name, m)
     .map((after) => context.assign(after, { stored }))
     .filter(({ sent, state }) => context.run('Respond', sent.slice(-1), state) !== undefined)
   return [...usual, ...early]

@@ -51,8 +51,10 @@ const inputOf = (line: TraceLine): TraceLine => {
 }
 
 /** Returns the options for the step. In a search for the closest path, only the Restart may mismatch. */
-const stepOptions = ({ options }: RestartSearch): LineSearchOptions =>
-  options.tolerates === 'anything' ? { ...options, tolerates: 'benign' } : options
+const stepOptions = ({ options }: RestartSearch): LineSearchOptions => ({
+  ...options,
+  strategy: { ...options.strategy, mayMismatch: false },
+})
 
 const emptyPaths = ({ context, line }: RestartSearch, states: readonly State[]) =>
   states.map((state) => rootNode(createLineSearch(context, line, 0), state))

@@ -103,7 +103,7 @@ const expandLostStep = (
   i: Value,
   state: State,
   restart: TraceLine,
-  { limit, tolerates }: Required<Pick<LineSearchOptions, 'limit' | 'tolerates'>>,
+  { limit, strategy }: LineSearchOptions,
 ): LineSearchResult => {
   const view = context.viewOf(state, i)
   const messages = context.sent
@@ -119,7 +119,7 @@ const expandLostStep = (
     context,
     [state],
     { server: restart.server },
-    { limit: left, tolerates, unlogged },
+    { limit: left, strategy, unlogged },
   )
 }
 
@@ -209,12 +209,12 @@ export const searchLostLines = (
   context: CheckContext,
   states: readonly State[],
   restart: TraceLine,
-  { limit, tolerates = 'nothing' }: LineSearchOptions,
+  { limit, strategy }: LineSearchOptions,
 ): LineSearchResult => {
   const i = context.vocabulary.server(restart.server)
   const logged = restart.state ?? {}
   const reached = new Map<State, SearchNode['deviations']>(states.map((state) => [state, []]))
-  const direct = searchLine(context, states, restart, { limit, tolerates })
+  const direct = searchLine(context, states, restart, { limit, strategy })
   const views = states.map((state) => context.viewOf(state, i))
   const nodes = [...direct.nodes]
   const isDone = () => nodes.some(({ view }) => !guessesReplacement(views, view, logged))
@@ -226,7 +226,7 @@ export const searchLostLines = (
   // `reached` grows during the loop and acts as the queue of a breadth-first search.
   for (const [state, deviations] of reached) {
     if (isDone() || left <= 0) break
-    const step = expandLostStep(context, i, state, restart, { limit: left, tolerates })
+    const step = expandLostStep(context, i, state, restart, { limit: left, strategy })
     left = step.left
     const fresh = step.nodes
       .filter((node) => mayLeadTo(context.viewOf(state, i), node, logged))
@@ -234,13 +234,13 @@ export const searchLostLines = (
       .filter((node) => ![...reached.keys()].some((known) => sameState(known, node.state)))
     for (const node of fresh) reached.set(node.state, withDeviations(node, deviations).deviations)
     const starts = fresh.map((node) => node.state)
-    const whole = searchLine(context, starts, restart, { limit: left, tolerates })
+    const whole = searchLine(context, starts, restart, { limit: left, strategy })
     left = whole.left
     hasWhole ||= whole.nodes.length > 0
     for (const node of whole.nodes) keep(withDeviations(node, reached.get(node.start) ?? []))
     if (isDone()) break
     const steps = step.nodes.map((node) => withDeviations(node, deviations))
-    const partial = searchPartialSteps(context, steps, restart, { limit: left, tolerates })
+    const partial = searchPartialSteps(context, steps, restart, { limit: left, strategy })
     left = partial.left
     partial.nodes.forEach(keep)
   }

@@ -20,8 +20,8 @@ import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 
 /** Returns true if the search may explain a change of nextIndex as a deviation. */
-const mayDeviate = ({ context, tolerates }: LineSearch): boolean =>
-  context.isNextIndexFree || tolerates !== 'nothing'
+const mayDeviate = ({ context, strategy }: LineSearch): boolean =>
+  context.isNextIndexFree || strategy.mayDeviate
 
 /** Returns the last index that unlogged requests may have moved nextIndex past, or 0 if none. */
 const lastPipelined = (

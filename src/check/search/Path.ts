@@ -49,7 +49,7 @@ export interface SearchNode {
   readonly last: PathStep | undefined
   /** The safe deviations on the path, without repeats. */
   readonly deviations: readonly SafeDeviation[]
-  /** The mismatches that the path has tolerated. Empty unless the search tolerates `anything`. */
+  /** The mismatches that the path has tolerated. Empty unless its strategy has `mayMismatch`. */
   readonly mismatches: readonly Mismatch[]
 }
 

@@ -6,21 +6,11 @@
 import { textOf } from '../observed/Records.ts'
 import type { MessageRange } from '../sent/MessageRows.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
-import { FEW_STATES } from './GuessedInputs.ts'
 import type { SearchNode } from './Path.ts'
 
-/** Decides whether the search drops guessed rounds from now on, given the nodes that match a line. */
-export const updateRoundPruning = (context: CheckContext, nodes: readonly SearchNode[]): void => {
-  const { undo, loggedReadFields } = context
-  // If only the responses have numbers, a leader's line does not tell which of its guesses to keep.
-  const isNumberedLate =
-    loggedReadFields.has('echo') &&
-    loggedReadFields.has('unnumbered request') &&
-    !loggedReadFields.has('numbered request')
-  // The first few guesses stay, so that the trace has time to show how it logs its rounds.
-  const prunes = !isNumberedLate && (context.prunesRounds || nodes.length > FEW_STATES)
-  if (prunes !== context.prunesRounds) undo.assign(context, 'prunesRounds', prunes)
-}
+/** Returns true if only the responses have numbers. A leader's line then does not tell which of its guesses to keep. */
+const isNumberedLate = ({ loggedReadFields: logged }: CheckContext): boolean =>
+  logged.has('echo') && logged.has('unnumbered request') && !logged.has('numbered request')
 
 /**
  * Returns true if `earlier` can serve every read that `later` can, and no logged variable but readRound tells
@@ -63,10 +53,11 @@ const rangesOf = (context: CheckContext, nodes: readonly SearchNode[]) =>
  * the round's number, the node with the most rounds stays as an upper bound for `withLoggedRound`.
  */
 export const withoutSpareRounds = (
-  context: CheckContext,
+  { context, hasManyStates }: LineSearch,
   nodes: readonly SearchNode[],
 ): readonly SearchNode[] => {
-  if (!context.prunesRounds) return nodes
+  // A few guesses stay, so that the trace has time to show how it logs its rounds.
+  if (!hasManyStates || !context.options.ReadIndex || isNumberedLate(context)) return nodes
   const isNumbered = context.loggedReadFields.has('readRound')
   const needed = new Set(
     rangesOf(context, nodes).flatMap(({ first, last }) => (isNumbered ? [first, last] : first)),
@@ -79,7 +70,7 @@ export const withLoggedRound = (
   { context, line: { state, message, sent = [] } }: LineSearch,
   nodes: readonly SearchNode[],
 ): readonly SearchNode[] => {
-  if (!context.prunesRounds || nodes.length < 2) return nodes
+  if (nodes.length < 2 || !context.options.ReadIndex || isNumberedLate(context)) return nodes
   const logged = [state, message, ...sent].flatMap((each) => each?.readRound ?? [])
   if (logged.length === 0) return nodes
   // The line itself may begin the round.

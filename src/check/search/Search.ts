@@ -42,9 +42,9 @@ import {
   type LineSearch,
   rootNode,
   stepFrom,
-  type Tolerance,
   type CheckContext,
 } from './CheckContext.ts'
+import type { Strategy } from './Strategy.ts'
 
 export interface LineSearchResult {
   /** The end nodes of the matching paths, one per resulting state. Subsumed states are omitted. */
@@ -102,10 +102,13 @@ const removeSubsumed = (group: readonly SearchNode[]): readonly SearchNode[] => 
  * Removes duplicate and subsumed nodes. The node that replaces a removed node inherits the removed
  * node's sent messages. Nodes with fewer deviations are preferred and come first.
  */
-const distinct = (context: CheckContext, nodes: readonly SearchNode[]): readonly SearchNode[] => {
+const distinct = (search: LineSearch, nodes: readonly SearchNode[]): readonly SearchNode[] => {
   if (nodes.length < 2) return nodes
   const ranked = nodes.toSorted((a, b) => a.deviations.length - b.deviations.length)
-  return withoutSpareRounds(context, chain(context.groupForSubsumption(ranked), removeSubsumed))
+  return withoutSpareRounds(
+    search,
+    chain(search.context.groupForSubsumption(ranked), removeSubsumed),
+  )
 }
 
 const isExact = ({ mismatches }: SearchNode): boolean => mismatches.length === 0
@@ -148,13 +151,13 @@ const needsUnlistedCommit = (line: TraceLine, node: SearchNode): boolean => {
 
 /** Returns the messages that the server may have received, if the line may have omitted one. */
 const unloggedMessages = (
-  { context, line, tolerates }: LineSearch,
+  { context, line, strategy }: LineSearch,
   views: readonly ServerView[],
   limit: number,
 ): readonly CandidateMessage[] =>
   mayOmitMessage(context, line)
     ? deliverableMessages(
-        createLineSearch(context, line, limit, tolerates),
+        createLineSearch(context, line, limit, strategy),
         { dest: line.server },
         views,
       )
@@ -187,7 +190,7 @@ const withHeartbeat = (
   const [latest] = candidates
   if (!start || !latest || !search.line.message || !mayBeSeparateHeartbeat(observed))
     return candidates
-  if (search.tolerates === 'nothing' && observed.leaderCommit === undefined) return candidates
+  if (!search.strategy.mayDeviate && observed.leaderCommit === undefined) return candidates
   const step = heartbeatInstead(stepFrom(search, start), observed, latest.message)
   const [message] = step?.sends ?? []
   return step && message && candidates.every((known) => known.message !== message)
@@ -205,7 +208,7 @@ const receiving = (
 export interface LineSearchOptions {
   /** The maximum number of action instances and messages to try. */
   readonly limit: number
-  readonly tolerates?: Tolerance
+  readonly strategy: Strategy
   /** Given when the line is a placeholder for a lost line, or for an interrupted step. */
   readonly unlogged?: UnloggedStep
 }
@@ -227,13 +230,13 @@ export const searchLine = (
   context: CheckContext,
   states: readonly State[],
   line: TraceLine,
-  { limit, tolerates = 'nothing', unlogged }: LineSearchOptions,
+  { limit, strategy, unlogged }: LineSearchOptions,
 ): LineSearchResult => {
   const search = createLineSearch(
     context,
     line,
     limit,
-    tolerates,
+    strategy,
     unlogged?.commandSource,
     states.length > FEW_STATES,
   )
@@ -246,7 +249,7 @@ export const searchLine = (
     observed === undefined
       ? []
       : withHeartbeat(search, starts, observed, candidateMessages(search, observed, views))
-  const found = tolerates === 'nothing' ? sent : withLastChunks(search, starts, sent)
+  const found = strategy.mayDeviate ? withLastChunks(search, starts, sent) : sent
   const messages: readonly (CandidateMessage | undefined)[] =
     observed === undefined
       ? [undefined, ...(unlogged?.messages ?? unloggedMessages(search, views, limit))]
@@ -278,7 +281,7 @@ export const searchLine = (
   )
   const nodes = exhaustive.length === 0 ? directed : [...directed, ...exhaustive]
   return {
-    nodes: tolerates === 'anything' ? nodes : distinct(context, nodes),
+    nodes: strategy.mayMismatch ? nodes : distinct(search, nodes),
     unchecked: found.some(({ unchecked }) => unchecked),
     mismatches,
     limitReached: budget.left <= 0,

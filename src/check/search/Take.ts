@@ -11,6 +11,7 @@ import { matchesMessage } from '../observed/Observation.ts'
 import { field, textOf, typeOf } from '../observed/Records.ts'
 import { SMALL_BATCH } from './Batches.ts'
 import { type LineSearch, stepFrom } from './CheckContext.ts'
+import { BENIGN } from './Strategy.ts'
 import { type Mismatch, type PathStep, type SearchNode, withDeviations } from './Path.ts'
 
 /** Returns the position of the logged send that `message` most likely corresponds to, or -1. */
@@ -40,7 +41,7 @@ const comparedSends = (
  * mismatch and returns no nodes, unless the search tolerates mismatches.
  */
 const follow = (
-  { context, budget, tolerates }: LineSearch,
+  { context, budget, strategy }: LineSearch,
   node: SearchNode,
   step: PathStep,
   { state, sends }: ActionOutcome,
@@ -54,7 +55,7 @@ const follow = (
     if (at < 0) {
       const mismatch: Mismatch = { _tag: 'SendsOther', ...step, message, observed }
       budget.mismatches.push(mismatch)
-      if (tolerates !== 'anything') return []
+      if (!strategy.mayMismatch) return []
       mismatches = [...mismatches, mismatch]
       at = counterpartOf(unmatchedSends, message)
     }
@@ -94,11 +95,11 @@ const take = (
   const expected = context.run(action, args, node.state)
   if (expected === undefined) budget.mismatches.push({ _tag: 'NotEnabled', ...step })
   const reached = expected === undefined ? [] : follow(search, node, step, expected)
-  if (search.tolerates === 'nothing') return reached
+  if (!search.strategy.mayDeviate) return reached
   // A deviation must match exactly, so that mismatches are always relative to the specification.
   const exactly: LineSearch = {
     ...search,
-    tolerates: 'benign',
+    strategy: BENIGN,
     budget: { left: 0, mismatches: [] },
   }
   const received = action.startsWith('Handle') ? (args[0] as FunctionValue) : undefined
@@ -138,7 +139,7 @@ export const sendDeviating = (
   logged: ObservedMessage,
 ): readonly SearchNode[] => {
   const { unmatchedSends = [] } = node
-  const at = search.tolerates === 'nothing' ? -1 : unmatchedSends.indexOf(logged)
+  const at = search.strategy.mayDeviate ? unmatchedSends.indexOf(logged) : -1
   const step = at < 0 ? undefined : sendFreely(stepFrom(search, node), logged)
   return step ? [deviate({ ...node, unmatchedSends: unmatchedSends.toSpliced(at, 1) }, step)] : []
 }

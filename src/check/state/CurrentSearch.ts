@@ -1,79 +1,64 @@
-/** Chooses the search for a line, which depends on whether a crash came before it. */
+/** Searches a line from its server's possible states, with one strategy and within the limits. */
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import type { Tolerance } from '../search/CheckContext.ts'
 import { endsInterruptedStep, searchInterruptedStep } from '../search/InterruptedStep.ts'
 import { searchLostLines, searchPendingWrites } from '../search/LostLines.ts'
 import { type LineSearchResult, searchLine } from '../search/Search.ts'
+import { EXACT, type Strategy } from '../search/Strategy.ts'
 import { type CheckerState, mayFollowLostLines, statesOf } from './CheckerState.ts'
 
+/** Chooses the search for a line, which depends on whether a crash came before it. */
 const searchOnce = (
   checkerState: CheckerState,
   line: TraceLine,
-  tolerates: Tolerance,
+  strategy: Strategy,
 ): LineSearchResult => {
-  const { context, limits, lookaheadCache, interruptedSteps, fallbackStates } = checkerState
-  const cached = tolerates === 'nothing' ? lookaheadCache.get(line) : undefined
-  if (cached !== undefined) return cached
+  const { context, limits, interruptedSteps, fallbackStates } = checkerState
   const states = statesOf(checkerState, line.server)
-  const options = { limit: limits.perLine, tolerates }
-  const mayHaveLostLines = mayFollowLostLines(checkerState, line)
+  const options = { limit: limits.perLine, strategy }
+  // The closest step starts from the possible states, because the report compares the line with them.
+  const isSafe = strategy.mayDeviate && !strategy.mayMismatch
+  const mayHaveLostLines = !strategy.mayMismatch && mayFollowLostLines(checkerState, line)
   if (endsInterruptedStep(line)) {
-    const fallback = tolerates === 'nothing' ? undefined : fallbackStates.get(line.server)
+    const fallback = isSafe ? fallbackStates.get(line.server) : undefined
     const starts = fallback === undefined ? states : [...states, fallback]
     const previous = interruptedSteps.get(line.server)
     const found = searchInterruptedStep(context, starts, line, options, previous)
-    if (found.nodes.length > 0 || !mayHaveLostLines) return found
+    if (found.nodes.length > 0 || !(mayHaveLostLines || strategy.mayMismatch)) return found
   }
   if (mayHaveLostLines) return searchLostLines(context, states, line, options)
   const found = searchLine(context, states, line, options)
-  if (found.nodes.length > 0 || tolerates === 'nothing') return found
-  if (namesOf(line)[0] !== 'Restart') return found
+  if (found.nodes.length > 0 || !isSafe || namesOf(line)[0] !== 'Restart') return found
   return searchPendingWrites(context, states, line, options)
 }
 
 /**
- * Searches for paths that match a line, starting from the server's possible states. A small batch can exceed the
- * limits too, if the line names no action, so the search then skips ahead in batches of every size.
+ * Searches for paths that match a line. A small batch can exceed the limits too, if the line names no action, so
+ * the search then starts over and skips ahead in batches of every size.
  */
-const searchWithinLimits: typeof searchOnce = (checkerState, line, tolerates) => {
+export const search: typeof searchOnce = (checkerState, line, strategy) => {
   const { context, limits, lookaheadCache } = checkerState
-  const found = searchOnce(checkerState, line, tolerates)
-  const isDecided =
-    (!found.limitReached && found.nodes.length <= limits.states) ||
-    (tolerates === 'suspicious' && found.nodes.length > 0)
-  if (isDecided || context.skipsInSmallBatches) return found
-  context.undo.assign(context, 'skipsInSmallBatches', true)
-  if (tolerates === 'nothing') lookaheadCache.delete(line)
-  const retried = searchOnce(checkerState, line, tolerates)
-  // Deviations are rare, so they are no reason to shorten the reports on later lines.
-  if (tolerates !== 'nothing') context.undo.assign(context, 'skipsInSmallBatches', false)
-  return retried
+  const cached = strategy === EXACT ? lookaheadCache.get(line) : undefined
+  if (cached !== undefined) return cached
+  const found = searchOnce(checkerState, line, strategy)
+  const { nodes, limitReached } = found
+  const isDecided = !limitReached && (strategy.mayMismatch || nodes.length <= limits.states)
+  if (isDecided || (strategy.maySuspect && nodes.length > 0)) return found
+  if (!strategy.mayDeviate) context.undo.assign(checkerState, 'hasSkipped', true)
+  return searchOnce(checkerState, line, { ...strategy, skipsAhead: true })
 }
 
 /**
- * Returns true if a line fails only because its readIndex is one that the search may have skipped. For example, a
- * leader commits 5,000 entries on the line that begins a read round, and only its next line shows readIndex.
+ * Returns true if a line fails only because its readIndex is one that an earlier search may have skipped. For
+ * example, a leader commits 5,000 entries on the line that begins a read round, and only its next line shows readIndex.
  */
-const showsSkippedReadIndex = (
-  checkerState: CheckerState,
-  line: TraceLine,
-  tolerates: Tolerance,
-): boolean => {
+export const showsSkippedReadIndex = (checkerState: CheckerState, line: TraceLine): boolean => {
   const { readIndex = 0, ...state } = line.state ?? {}
   return (
+    checkerState.hasSkipped &&
     readIndex > 0 &&
-    searchOnce(checkerState, { ...line, state }, tolerates).nodes.some(
+    search(checkerState, { ...line, state }, EXACT).nodes.some(
       ({ view }) =>
         view.readIndex > 0 && view.readIndex < readIndex && readIndex < view.commitIndex,
     )
   )
-}
-
-/** Like `searchWithinLimits`, but counts a failure that skipping may have caused as reaching the limit. */
-export const search: typeof searchOnce = (checkerState, line, tolerates) => {
-  const found = searchWithinLimits(checkerState, line, tolerates)
-  const mayHaveSkipped = found.nodes.length === 0 && checkerState.context.skipsInSmallBatches
-  return mayHaveSkipped && showsSkippedReadIndex(checkerState, line, tolerates)
-    ? { ...found, limitReached: true }
-    : found
 }

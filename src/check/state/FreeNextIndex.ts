@@ -5,15 +5,18 @@ import { createLineSearch, rootNode } from '../search/CheckContext.ts'
 import { isLeader } from '../search/Moves.ts'
 import { withDeviations } from '../search/Path.ts'
 import { receivedBy } from '../search/Received.ts'
-import { type LineSearchResult, searchLine } from '../search/Search.ts'
+import type { LineSearchResult } from '../search/Search.ts'
+import { EXACT } from '../search/Strategy.ts'
 import { recordPossibleSends } from '../search/UnloggedSends.ts'
 import { type CheckerState, save, statesOf } from './CheckerState.ts'
+import { search } from './CurrentSearch.ts'
 import { NEXT_INDEX_MOVED, type SafeDeviation } from '../principles/Deviations.ts'
 
-const freeNextIndex = ({ context, unloggedSendsRecorded }: CheckerState): void => {
+const freeNextIndex = ({ context, unloggedSendsRecorded, lookaheadCache }: CheckerState): void => {
   context.undo.assign(context, 'isNextIndexFree', true)
   for (const server of unloggedSendsRecorded) context.undo.remove(unloggedSendsRecorded, server)
   context.heartbeats.length = 0
+  lookaheadCache.clear()
 }
 
 /** Lets leaders choose nextIndex freely from now on if a line's deviations suggest that they do. */
@@ -40,17 +43,15 @@ export const searchWithFreeNextIndex = (
   freeNextIndex(checkerState)
   for (const i of context.vocabulary.servers) {
     const server = textOf(i) ?? ''
-    const search = createLineSearch(context, { server }, limits.perLine)
+    const sender = createLineSearch(context, { server }, limits.perLine)
     const leaders = statesOf(checkerState, server)
-      .map((state) => rootNode(search, state))
+      .map((state) => rootNode(sender, state))
       .filter(
         (node) => isLeader(node) && context.terms.get(i, node.view.currentTerm)?.unloggedSender,
       )
-    recordPossibleSends(search, leaders, context.fullLogOf)
+    recordPossibleSends(sender, leaders, context.fullLogOf)
   }
-  const found = searchLine(context, statesOf(checkerState, line.server), line, {
-    limit: limits.perLine,
-  })
+  const found = search(checkerState, line, EXACT)
   if (found.nodes.length === 0) checkpoint.restore()
   checkpoint.release()
   const nodes = found.nodes.map((node) => withDeviations(node, [NEXT_INDEX_MOVED]))

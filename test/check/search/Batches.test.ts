@@ -3,6 +3,7 @@ import test from 'ava'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { searchLine } from '../../../src/check/search/Search.ts'
+import { EXACT } from '../../../src/check/search/Strategy.ts'
 import { acceptLine } from '../../../src/check/state/AcceptLine.ts'
 import {
   createCheckerState,
@@ -67,9 +68,10 @@ test('skipping ahead in every batch loses no match, and adds no state', async (t
     const { context } = checkerState
     for (const [k, line] of lines.entries()) {
       learnCommands(checkerState, line)
-      const searchWith = (skipsInSmallBatches: boolean) =>
-        searchLine({ ...context, skipsInSmallBatches }, statesOf(checkerState, line.server), line, {
+      const searchWith = (skipsAhead: boolean) =>
+        searchLine(context, statesOf(checkerState, line.server), line, {
           limit: 1e6,
+          strategy: { ...EXACT, skipsAhead },
         })
       const [every, notable] = [searchWith(false), searchWith(true)]
       const isKnown = notable.nodes.every(({ state }) =>
