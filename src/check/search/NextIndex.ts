@@ -15,9 +15,13 @@ import { setNextIndex } from '../principles/Indexes.ts'
 import { everyIndex, SMALL_BATCH } from './Batches.ts'
 import type { SearchNode } from './Path.ts'
 import { deviate } from './Take.ts'
-import { type LineSearch, stepFrom } from './CheckContext.ts'
+import { type CheckContext, type LineSearch, stepFrom } from './CheckContext.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
+
+/** Returns true if a request whose position is not logged may start after nextIndex. */
+export const mayMoveNextIndex = ({ isNextIndexFree, options }: CheckContext): boolean =>
+  isNextIndexFree || options.Pipelining
 
 /** Returns true if the search may explain a change of nextIndex as a deviation. */
 const mayDeviate = ({ context, strategy }: LineSearch): boolean =>

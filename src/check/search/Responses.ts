@@ -37,37 +37,6 @@ const staleAckThreshold = (
 }
 
 /**
- * `matchingResponses` looks up one response per matchIndex value, going back at most this many
- * indexes from the end of the leader's log.
- */
-const maxProbedIndexes = 100
-
-/**
- * Returns the sent responses that match `observed`, which must include every field except
- * matchIndex. The result has every response that acknowledges new entries, plus one stale response
- * that does not. Returns undefined if other fields are missing or no stale response is found, in
- * which case the caller must scan all sent messages.
- */
-export const matchingResponses = (
-  { sent, vocabulary }: CheckContext,
-  observed: ObservedMessage,
-  views: readonly ServerView[],
-): readonly FunctionValue[] | undefined => {
-  const known = staleAckThreshold(observed, views)
-  if (known === undefined || !('success' in observed)) return undefined
-  const found: FunctionValue[] = []
-  const last = Math.max(0, ...views.map(lastIndex))
-  for (let index = last; index >= Math.max(0, last - maxProbedIndexes); index--) {
-    const message = vocabulary.completeMessage(observed, { matchIndex: index })
-    if (message === undefined) return undefined
-    if (!sent.has(message)) continue
-    found.push(message)
-    if (index <= known) return found
-  }
-  return undefined
-}
-
-/**
  * Returns true if a response acknowledges an index past the end of the leader's log. When both the
  * log length and the response are ambiguous, such a response belongs to a different possible
  * state. Returns false for a response that was sent by a divergent line.

@@ -1,6 +1,6 @@
 /** Computes the messages that a server may have sent when its line omits some or all sends. */
 import type { ActionName } from '../../raft/Actions.ts'
-import { type FunctionValue, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import { type FunctionValue, type SequenceValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import {
   allChunkCounts,
@@ -10,14 +10,14 @@ import {
   isLeader,
   isPreCandidate,
 } from './Moves.ts'
-import { beforeSnapshot, lowestNextIndex } from './NextIndex.ts'
+import { beforeSnapshot, lowestNextIndex, mayMoveNextIndex } from './NextIndex.ts'
 import type { SearchNode } from './Path.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { createLineSearch, type LineSearch, type CheckContext } from './CheckContext.ts'
 import { attempt } from './Take.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { textOf, typeOf } from '../observed/Records.ts'
-import { lastIndex, peerIndex } from '../observed/ServerView.ts'
+import { lastIndex } from '../observed/ServerView.ts'
 
 /**
  * Returns the node after the leader completes all writes and commits as much as possible, or no
@@ -62,39 +62,6 @@ export const sendsWithHigherCommit = (
   )
 }
 
-/** The size of the heartbeat cache. It can be small because heartbeats soon become outdated. */
-const MAX_HEARTBEATS = 32
-
-/**
- * Records that the leader may have sent peer `j` a heartbeat, or the same request with entries.
- * Most possible states produce the same heartbeat, so recent ones are cached.
- */
-const recordPossibleHeartbeat = (
-  search: LineSearch,
-  node: SearchNode,
-  j: Value,
-  log: SequenceValue,
-): void => {
-  const { sent, heartbeats, isNextIndexFree, options } = search.context
-  const { server: i, view } = node
-  const before = prefix(log, Math.max(0, peerIndex(view.nextIndex, j) - 1))
-  const isKnown = heartbeats.some(
-    (one) =>
-      one.before === before &&
-      one.j === j &&
-      one.i === i &&
-      one.view.commitIndex === view.commitIndex &&
-      one.view.currentTerm === view.currentTerm &&
-      one.view.readRound === view.readRound,
-  )
-  if (isKnown) return
-  const heartbeat = attempt(search, node, 'AppendEntries', j, 0)[0]?.sent[0]
-  if (heartbeat === undefined) return
-  search.context.terms.recordSend(heartbeat)
-  sent.addPossible(heartbeat, log, isNextIndexFree || options.Pipelining)
-  if (heartbeats.unshift({ i, j, view, before }) > MAX_HEARTBEATS) heartbeats.pop()
-}
-
 /**
  * Records every request that the server could have sent from the nodes in `reached`. Used for lines
  * that do not log their sends.
@@ -107,7 +74,7 @@ export const recordPossibleSends = (
   logOf: (node: SearchNode) => SequenceValue,
 ): void => {
   const { context, line, i } = search
-  const { sent, vocabulary, options } = context
+  const { sent, terms, vocabulary, options } = context
   const further = line.state?.commitIndex === undefined ? furtherCommitted : () => []
   const nodes = chain(reached, (one) => {
     if (textOf(one.view.role) === 'Follower') return []
@@ -128,7 +95,11 @@ export const recordPossibleSends = (
       if (options.Compaction)
         for (const at of beforeSnapshot(search, node, j))
           add(allChunkCounts.flatMap((n) => sentAt(at, 'InstallSnapshot', j, n)))
-      for (const at of lowestNextIndex(search, node, j)) recordPossibleHeartbeat(search, at, j, log)
+      for (const at of lowestNextIndex(search, node, j))
+        for (const heartbeat of sentAt(at, 'AppendEntries', j, 0)) {
+          terms.recordSend(heartbeat)
+          sent.addPossible(heartbeat, log, mayMoveNextIndex(context))
+        }
     }
     if (node.view.transferTarget !== vocabulary.nil) add(sentAt(node, 'TimeoutNow'))
   }

@@ -31,6 +31,7 @@ import {
   type MessageCodec,
   type MessageRange,
 } from './MessageRows.ts'
+import { matchesMessage } from '../observed/Observation.ts'
 import { field, fieldOf, numberAt, termAt, typeOf } from '../observed/Records.ts'
 import { createRows, type RowFilter, type Rows } from './Rows.ts'
 import type { UndoLog } from '../UndoLog.ts'
@@ -56,12 +57,6 @@ export interface SentMessages {
    * it, from the narrowest to the broadest.
    */
   readonly numbersOf: (message: FunctionValue) => readonly number[]
-  /**
-   * Returns the sent AppendEntries request that has the same fields as `heartbeat` but carries the
-   * given number of entries, or undefined if there is none. The entries and prevLogTerm are read
-   * from the leader's log.
-   */
-  readonly findAppend: (heartbeat: FunctionValue, entries: number) => FunctionValue | undefined
   /**
    * Visits the messages sent to `dest`, except InstallSnapshot requests, until `visit` returns
    * false. Messages from divergent lines come first, followed by the others from newest to oldest.
@@ -192,6 +187,34 @@ const withAnyIndex = (row: Int32Array): Int32Array => {
 const narrowed = (low: number, high: number, logged: number | undefined) =>
   [Math.max(low, logged ?? low), Math.min(high, logged ?? high)] as const
 
+/** A scan of the requests that one wildcard represents. None of them extends beyond index `last`. */
+interface RequestScan {
+  readonly rowAt: (prevLogIndex: number, count: number) => Int32Array
+  readonly last: number
+  readonly isWanted: (low: Int32Array, high: Int32Array) => boolean
+  readonly visit: (row: Int32Array) => boolean
+}
+
+/** Visits the requests in a range of prevLogIndex and of lengths. Halving the ranges skips most of a long backlog. */
+const everyRequest = (
+  scan: RequestScan,
+  [first, end]: readonly [number, number],
+  [least, atMost]: readonly [number, number],
+): boolean => {
+  const most = Math.min(atMost, scan.last - first)
+  if (first > end || least > most) return true
+  const lowest = scan.rowAt(first, least)
+  if (!scan.isWanted(lowest, scan.rowAt(end, most))) return true
+  if (first === end && least === most) return scan.visit(lowest)
+  // Halve the positions until one is left, and then the lengths.
+  const [before, count] = [(first + end) >> 1, (least + most) >> 1]
+  return first < end
+    ? everyRequest(scan, [first, before], [least, most]) &&
+        everyRequest(scan, [before + 1, end], [least, most])
+    : everyRequest(scan, [first, end], [least, count]) &&
+        everyRequest(scan, [first, end], [count + 1, most])
+}
+
 /**
  * Manages wildcard rows, each of which represents many possible unlogged AppendEntries requests.
  */
@@ -243,29 +266,22 @@ const createWildcards = (
     const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat)) as SequenceValue
     const last = lastCovered(heartbeat, log.length)
     const number = rows.numberOf(row)
-    const plain = row.with(0, head & ~wildcardFlags)
-    const [fewest, most] = narrowed(0, Infinity, observed.entries?.length)
-    const rowAt = (before: number, count: number): Int32Array => {
-      const one = plain.with(prevLogIndexSlot, before).with(entriesSlot, count)
-      return (head & anyIndexFlag) === 0 ? one : one.with(prevLogTermSlot, termAt(log, before))
-    }
-    // Halving the ranges lets the filter skip most of a long backlog at once.
-    const everyIn = (first: number, end: number, least: number, atMost: number): boolean => {
-      const limit = Math.min(atMost, last - first)
-      if (first > end || least > limit) return true
-      if (!filter(rowAt(first, least), rowAt(end, limit), number)) return true
-      const [before, count] = [(first + end) >> 1, (least + limit) >> 1]
-      if (first < end)
-        return everyIn(first, before, least, limit) && everyIn(before + 1, end, least, limit)
-      if (least === limit) return visit(rowAt(first, least))
-      return everyIn(first, end, least, count) && everyIn(first, end, count + 1, limit)
-    }
     const own = row[prevLogIndexSlot] as number
-    const [first, end] =
-      (head & anyIndexFlag) === 0
-        ? [own, own]
-        : narrowed(mustGet(earliest, number) + 1, last, observed.prevLogIndex)
-    return everyIn(first, end, fewest, most)
+    const isAnyIndex = (head & anyIndexFlag) !== 0
+    const rowAt = (before: number, count: number): Int32Array => {
+      const one = row.with(0, head & ~wildcardFlags)
+      one[prevLogIndexSlot] = before
+      one[entriesSlot] = count
+      if (isAnyIndex) one[prevLogTermSlot] = termAt(log, before)
+      return one
+    }
+    return everyRequest(
+      { rowAt, last, isWanted: (low, high) => filter(low, high, number), visit },
+      isAnyIndex
+        ? narrowed(mustGet(earliest, number) + 1, last, observed.prevLogIndex)
+        : [own, own],
+      narrowed(0, Infinity, observed.entries?.length),
+    )
   }
   /**
    * Returns true if `row` is a wildcard for any number of entries, and a broader wildcard row (for
@@ -311,14 +327,16 @@ export const createSentMessages = (
   const wildcards = createWildcards(undo, rows, codec, logs, isAppliedLate)
   /** The messages that are not stored as rows: InstallSnapshot requests and divergent messages. */
   const verbatim: ReadonlySet<FunctionValue> = new Set()
+  /** The messages in `verbatim` that are not InstallSnapshot requests, of which a long trace has many. */
+  const divergent: ReadonlySet<FunctionValue> = new Set()
   const has = (message: FunctionValue): boolean => {
     if (verbatim.has(message)) return true
     if (isSnapshot(message)) return false
     if (!isAppend(message)) return rows.has(encode(message))
     return logs.hasEntriesOf(message) && (rows.has(encode(message)) || wildcards.has(message))
   }
-  const verbatimTo = (dest: Value): readonly FunctionValue[] =>
-    [...verbatim].filter((message) => fieldOf(message, 'dest') === dest).reverse()
+  const newestTo = (messages: ReadonlySet<FunctionValue>, dest: Value): readonly FunctionValue[] =>
+    [...messages].filter((message) => fieldOf(message, 'dest') === dest).reverse()
   return {
     add: (message, log) => {
       if (isSnapshot(message)) {
@@ -328,25 +346,19 @@ export const createSentMessages = (
       if (isAppend(message)) logs.keep(fieldOf(message, 'source'), termOf(message), log)
       rows.add(encode(message))
     },
-    addDivergent: (message) => undo.add(verbatim, message),
-    isDivergent: (message) => verbatim.has(message) && !isSnapshot(message),
+    addDivergent: (message) => {
+      undo.add(verbatim, message)
+      if (!isSnapshot(message)) undo.add(divergent, message)
+    },
+    isDivergent: (message) => divergent.has(message),
     addPossible: (heartbeat, log, orLater) => {
       logs.keep(fieldOf(heartbeat, 'source'), termOf(heartbeat), log)
       wildcards.addPossible(heartbeat, orLater)
     },
     has,
-    findAppend: (heartbeat, entries) => {
-      const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat))
-      const before = prevLogIndexOf(heartbeat)
-      if (log === undefined || before + entries > log.length) return undefined
-      const row = encode(heartbeat)
-      row[prevLogTermSlot] = before === 0 ? 0 : termAt(log, before)
-      row[entriesSlot] = entries
-      const message = wildcards.decodeRow(row)
-      return has(message) ? message : undefined
-    },
     forEachTo: (dest, visit, observed = {}, isNeeded) => {
-      for (const message of verbatimTo(dest)) if (!isSnapshot(message) && !visit(message)) return
+      for (const message of newestTo(divergent, dest))
+        if (matchesMessage(message, observed) && !visit(message)) return
       const fits = rowFilter(observed)
       const filter: RowFilter = (low, high, newest) =>
         fits(low, high) && isNeeded?.(rangeOfRows(servers, low, high), newest) !== false
@@ -367,7 +379,7 @@ export const createSentMessages = (
     rewriteLogs: logs.rewrite,
     keepLog: logs.keep,
     leaderLog: logs.logOf,
-    snapshotsTo: (dest) => verbatimTo(dest).filter(isSnapshot),
+    snapshotsTo: (dest) => newestTo(verbatim, dest).filter(isSnapshot),
     size: () => rows.size() + verbatim.size,
     bytes: rows.bytes,
     roots: () => [...logs.roots(), ...verbatim],

@@ -15,7 +15,6 @@ import { NEXT_INDEX_MOVED, type SafeDeviation } from '../principles/Deviations.t
 const freeNextIndex = ({ context, unloggedSendsRecorded, lookaheadCache }: CheckerState): void => {
   context.undo.assign(context, 'isNextIndexFree', true)
   for (const server of unloggedSendsRecorded) context.undo.remove(unloggedSendsRecorded, server)
-  context.heartbeats.length = 0
   lookaheadCache.clear()
 }
 
