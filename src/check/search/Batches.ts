@@ -20,8 +20,9 @@ import type { SearchNode } from './Path.ts'
 export const SMALL_BATCH = 32
 
 /** Returns true if the search should skip ahead among `size` entries or writes. */
-export const isLargeBatch = ({ strategy }: LineSearch, size: number): boolean =>
-  size > SMALL_BATCH || strategy.skipsAhead
+export const isLargeBatch = ({ strategy, line }: LineSearch, size: number): boolean =>
+  strategy.skipsAhead ||
+  size > (namesOf(line).length > 0 ? SMALL_BATCH : strategy.smallUnnamedBatch)
 
 /** Returns the index after which a whole log must start, if the line also shows where it ends. */
 const impliedSnapshotIndex = ({ log, ...state }: ObservedState): number | undefined => {

@@ -6,6 +6,8 @@ export interface Strategy {
   readonly maySuspect: boolean
   /** True if it may continue past a mismatch. */
   readonly mayMismatch: boolean
+  /** Replaces `SMALL_BATCH` on a line without an action, where each entry is combined with every input. */
+  readonly smallUnnamedBatch: number
   /** True if the search treats every batch as large (see `Batches.ts`). */
   readonly skipsAhead: boolean
 }
@@ -14,6 +16,7 @@ export const EXACT: Strategy = {
   mayDeviate: false,
   maySuspect: false,
   mayMismatch: false,
+  smallUnnamedBatch: 4,
   skipsAhead: false,
 }
 export const BENIGN: Strategy = { ...EXACT, mayDeviate: true }

@@ -2,6 +2,7 @@
 import test from 'ava'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { SMALL_BATCH } from '../../../src/check/search/Batches.ts'
 import { searchLine } from '../../../src/check/search/Search.ts'
 import { EXACT } from '../../../src/check/search/Strategy.ts'
 import { acceptLine } from '../../../src/check/state/AcceptLine.ts'
@@ -71,7 +72,7 @@ test('skipping ahead in every batch loses no match, and adds no state', async (t
       const searchWith = (skipsAhead: boolean) =>
         searchLine(context, statesOf(checkerState, line.server), line, {
           limit: 1e6,
-          strategy: { ...EXACT, skipsAhead },
+          strategy: { ...EXACT, smallUnnamedBatch: SMALL_BATCH, skipsAhead },
         })
       const [every, notable] = [searchWith(false), searchWith(true)]
       const isKnown = notable.nodes.every(({ state }) =>
