@@ -52,14 +52,8 @@ interface SplitLine {
   readonly reasons: readonly Reason[]
 }
 
-/** The checker caches searches by the identity of a line, so each line must be split only once. */
-const splitLines = new WeakMap<TraceLine, SplitLine>()
-
 /** Separates a line's impossible values from the rest of the line. */
 export const splitImpossible = (line: TraceLine): SplitLine => {
   const reasons = reasonsOf(line)
-  if (reasons.length === 0) return { possible: line, reasons }
-  const split = splitLines.get(line) ?? { possible: possibleLine(line), reasons }
-  splitLines.set(line, split)
-  return split
+  return { possible: reasons.length === 0 ? line : possibleLine(line), reasons }
 }

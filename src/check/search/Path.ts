@@ -174,6 +174,7 @@ const sameItems = <T>(a: readonly T[] = [], b: readonly T[] = []): boolean =>
 
 /** Merges the nodes from which the same paths continue. The remaining node has the sends of all. */
 export const mergeEquivalent = (nodes: readonly SearchNode[]): readonly SearchNode[] => {
+  if (nodes.length < 2) return nodes
   const kept: SearchNode[] = []
   for (const node of nodes) {
     const at = kept.findIndex(

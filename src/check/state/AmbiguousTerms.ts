@@ -77,7 +77,7 @@ export const mayReceiveFromOtherLog = (
  * follower received. This is sound because a leader never overwrites its entries (Figure 3).
  */
 export const narrowLeaderStates = (checkerState: CheckerState, { message }: TraceLine): void => {
-  const { context, ambiguousTerms, states, lookaheadCache } = checkerState
+  const { context, ambiguousTerms, states } = checkerState
   if (ambiguousTerms.size === 0 || message === undefined || !('prevLogIndex' in message)) return
   const { source, term = 0, prevLogIndex = 0, entries = [] } = message
   if (source === undefined || !ambiguousTerms.has(term)) return
@@ -98,5 +98,4 @@ export const narrowLeaderStates = (checkerState: CheckerState, { message }: Trac
   if (logs.length === 0 || fitting.length === before.length) return
   context.undo.set(states, leader.i, fitting)
   for (const log of logs) context.sent.keepLog(leader.i, term, log)
-  lookaheadCache.clear()
 }

@@ -56,9 +56,5 @@ export const completeCountedWrites = (checkerState: CheckerState, line: TraceLin
       ? context.put(state, i, { stored: storedFrom(interner, stored, position) })
       : state
   }
-  const before = statesOf(checkerState, line.server)
-  const after = before.map(complete)
-  if (after.every((state, k) => state === before[k])) return
-  context.undo.set(states, i, after)
-  checkerState.lookaheadCache.clear()
+  context.undo.set(states, i, statesOf(checkerState, line.server).map(complete))
 }

@@ -36,9 +36,7 @@ const searchOnce = (
  * the search then starts over and skips ahead in batches of every size.
  */
 export const search: typeof searchOnce = (checkerState, line, strategy) => {
-  const { context, limits, lookaheadCache } = checkerState
-  const cached = strategy === EXACT ? lookaheadCache.get(line) : undefined
-  if (cached !== undefined) return cached
+  const { context, limits } = checkerState
   const found = searchOnce(checkerState, line, strategy)
   const { nodes, limitReached } = found
   const isDecided = !limitReached && (strategy.mayMismatch || nodes.length <= limits.states)

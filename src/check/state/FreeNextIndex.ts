@@ -10,22 +10,7 @@ import { EXACT } from '../search/Strategy.ts'
 import { recordPossibleSends } from '../search/UnloggedSends.ts'
 import { type CheckerState, save, statesOf } from './CheckerState.ts'
 import { search } from './CurrentSearch.ts'
-import { NEXT_INDEX_MOVED, type SafeDeviation } from '../principles/Deviations.ts'
-
-const freeNextIndex = ({ context, unloggedSendsRecorded, lookaheadCache }: CheckerState): void => {
-  context.undo.assign(context, 'isNextIndexFree', true)
-  for (const server of unloggedSendsRecorded) context.undo.remove(unloggedSendsRecorded, server)
-  lookaheadCache.clear()
-}
-
-/** Lets leaders choose nextIndex freely from now on if a line's deviations suggest that they do. */
-export const noteFreeNextIndex = (
-  checkerState: CheckerState,
-  deviations: readonly SafeDeviation[],
-): void => {
-  if (!checkerState.context.isNextIndexFree && deviations.includes(NEXT_INDEX_MOVED))
-    freeNextIndex(checkerState)
-}
+import { NEXT_INDEX_MOVED } from '../principles/Deviations.ts'
 
 /**
  * Retries a line that does not log where its received request starts, assuming that the leaders
@@ -39,7 +24,7 @@ export const searchWithFreeNextIndex = (
   const { context, limits } = checkerState
   if (context.isNextIndexFree || receivedBy(line)?.prevLogIndex !== undefined) return undefined
   const checkpoint = save(checkerState)
-  freeNextIndex(checkerState)
+  context.undo.assign(context, 'isNextIndexFree', true)
   for (const i of context.vocabulary.servers) {
     const server = textOf(i) ?? ''
     const sender = createLineSearch(context, { server }, limits.perLine)
