@@ -127,7 +127,9 @@ const createLeaderLogs = (undo: UndoLog, interner: Interner) => {
     /** Returns true if the sender's log has an entry at prevLogIndex with term prevLogTerm. */
     hasEntryBefore: (message: FunctionValue): boolean => {
       const log = logOf(fieldOf(message, 'source'), termOf(message)) as SequenceValue
-      return termAt(log, prevLogIndexOf(message)) === fieldOf(message, 'prevLogTerm')
+      const before = prevLogIndexOf(message)
+      // The request may come from another of the leader's possible logs, which was longer.
+      return before <= log.length && termAt(log, before) === fieldOf(message, 'prevLogTerm')
     },
     /** Returns the `count` entries after index `before`. The log must have been recorded. */
     part: (source: Value, term: number, before: number, count: number): SequenceValue => {

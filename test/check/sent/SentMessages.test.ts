@@ -198,3 +198,13 @@ test('messages are deduplicated and take at most 64 bytes each on average', (t) 
     { numRuns: 20 },
   )
 })
+
+test('a scan skips a wildcard from a longer log that the leader turned out not to have', (t) => {
+  const { vocabulary, sent, log } = setUp()
+  for (const from of [1, 3])
+    sent.addPossible(vocabulary.withDefaults(append(from, 0)), log(2, 2, 2), true)
+  sent.keepLog(vocabulary.server('s1'), 2, log(1))
+  const found: FunctionValue[] = []
+  sent.forEachTo(vocabulary.server('s3'), (message) => found.push(message) > 0)
+  t.deepEqual(found, [vocabulary.withDefaults(append(1, 0))])
+})
