@@ -3,7 +3,6 @@ import { readFile, writeFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
-import { minBytesForWorker } from '../../../src/cli/check/MonitorWorker.ts'
 import { RUNS, traceOf } from '../../cli/check/RunCheck.ts'
 import { TEST_TIMEOUT_MS } from '../../Timeout.ts'
 
@@ -51,13 +50,12 @@ test('the standalone executable gives the same results as the npm package', asyn
   t.is(copied, await readFile('integrations/recorders/rust/raft_trace.rs', 'utf8'))
 })
 
-test('the standalone executable monitors a long run on a worker', (t) =>
+test('the standalone executable reports a violation before the end of a long run', (t) =>
   withTemporaryDirectory(async (directory) => {
     const file = `${directory}/long.ndjson`
-    const line = { server: 's3', action: 'Restart', note: 'x'.repeat(minBytesForWorker(1) / 2000) }
+    const line = { server: 's3', action: 'Restart' }
     await writeFile(file, traceOf([...RUNS.lostVote, ...Array.from({ length: 2100 }, () => line)]))
     const binary = run('build/binary/raft-conformance', ['check', file])
     t.deepEqual(binary, run(process.execPath, ['build/src/cli/bin.js', 'check', file]))
-    // If the worker failed, the main thread would find the violation only after the search.
     t.regex(binary.output, /violates VoteRetention \(still checking\)/)
   }))
