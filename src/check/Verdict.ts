@@ -36,21 +36,38 @@ export const unmetRequirements = (
     (rule) => require.includes(rule) && !['checked', 'not exercised'].includes(rules[rule].status),
   )
 
-/** Returns the overall result. `conformance` is absent if only the safety monitor ran. */
-export const verdictOf = (
-  result: Pick<SafetyResult, 'missing' | 'violations' | 'rules'>,
-  conformance: Pick<ConformanceResult, 'conformance' | 'deviations'> | undefined,
+/** Returns the most serious violation that is not waived. */
+export const firstViolation = (
+  { violations }: Pick<SafetyResult, 'violations'>,
   policy: CheckPolicy,
+): SafetyViolation | undefined => violations.find((each) => !isWaived(each, policy))
+
+/** The facts that decide a verdict, for a run, one of its two results, or a whole command. */
+interface Results {
+  readonly safety?: Pick<SafetyResult, 'missing' | 'violations' | 'rules'>
+  readonly conformance?: Pick<ConformanceResult, 'conformance' | 'deviations'> | undefined
+  /** The verdicts of a command's runs. */
+  readonly runs?: readonly Verdict[]
+  /** Set if the runs together have not tested everything that `require` names. */
+  readonly unmet?: object | undefined
+}
+
+/** Returns `failed` if anything fails, else `inconclusive` if anything is in doubt or untested, else `passed`. */
+export const verdictOf = (
+  { safety, conformance, runs = [], unmet }: Results,
+  policy: CheckPolicy = {},
 ): Verdict => {
-  const { missing, violations } = result
-  if (violations.some((violation) => !isWaived(violation, policy))) return 'failed'
-  if (conformance?.deviations.some((deviation) => failsRun(deviation, policy.strict)))
-    return 'failed'
-  return missing !== undefined ||
+  const fails =
+    (safety && firstViolation(safety, policy)) !== undefined ||
+    conformance?.deviations.some((each) => failsRun(each, policy.strict)) === true ||
+    runs.includes('failed')
+  const isInDoubt =
+    safety?.missing !== undefined ||
     conformance?.conformance === 'inconclusive' ||
-    unmetRequirements(result, policy).length > 0
-    ? 'inconclusive'
-    : 'passed'
+    runs.includes('inconclusive')
+  const isUntested = unmet !== undefined || (safety && unmetRequirements(safety, policy).length > 0)
+  if (fails) return 'failed'
+  return isInDoubt || isUntested ? 'inconclusive' : 'passed'
 }
 
 const isRule = (name: string): name is SafetyRule => Object.hasOwn(SAFETY_RULES, name)

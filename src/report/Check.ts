@@ -1,4 +1,5 @@
 /** Formats the result of checking one run as text and as JSON. */
+import type { DeviationGroup } from '../check/ConformanceResult.ts'
 import type { LineExplanation } from '../check/LineExplanation.ts'
 import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
@@ -98,6 +99,7 @@ export const sectionsOf = (
       verbose,
       isUnsafe: violation !== undefined,
       loggingMistake: checked.loggingMistake,
+      undeclaredOption: checked.undeclaredOption,
       locate: (at) => locate(checked.run, at),
     })
   // A failing deviation gives the next step for both sections.
@@ -175,8 +177,6 @@ export const showInferredOptions = ({ run, header }: ReportedRun): readonly stri
 export const notesByKind = ({
   header,
   conformance,
-  safety,
-  undeclaredOption,
   assumedUnchanged = [],
   secondRunAt,
   reorderedAt,
@@ -191,11 +191,6 @@ export const notesByKind = ({
       ? []
       : [
           `${showLocation(secondRunAt)} repeats the header, and no Restart follows before the failure. If a second run begins at that line, give each run its own file.`,
-        ],
-    undeclaredOption === undefined || safety.violations.length > 0
-      ? []
-      : [
-          `Declaring ${undeclaredOption} explains this line. If your servers have that feature, add it to "options" in the header.`,
         ],
     assumedUnchanged.length === 0
       ? []
@@ -284,6 +279,10 @@ export const checkedRunToJson = (checked: ReportedRun) => {
   } = checked
   const { safety, violations, unlogged: _unlogged, ...monitored } = checked.safety
   const { unverified, stop = unverified, ...searched } = conformance ?? {}
+  const located = (each: DeviationGroup) => ({
+    ...each,
+    first: { ...each.first, ...locate(run, each.first) },
+  })
   return {
     file: run.name,
     verdict,
@@ -303,10 +302,8 @@ export const checkedRunToJson = (checked: ReportedRun) => {
     situations: situationsToJson(monitored.situations),
     warnings: checked.progress.warnings,
     ...searched,
-    deviations: conformance?.deviations.map((each) => ({
-      ...each,
-      first: { ...each.first, ...locate(run, each.first) },
-    })),
+    deviations: conformance?.deviations.map(located),
+    suspectedDeviations: conformance?.suspectedDeviations?.map(located),
     stop: stop && { ...stop, ...locate(run, stop) },
     ...(checked.skipped.length > 0 && { skipped: checked.skipped }),
     files: run.files.map(({ source }) => source.file),

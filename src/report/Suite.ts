@@ -1,5 +1,6 @@
 /** Formats one report for all runs that are checked together. */
 import { failsRun } from '../check/ConformanceResult.ts'
+import { type Verdict, verdictOf } from '../check/Verdict.ts'
 import type { CheckPolicy } from '../check/Verdict.ts'
 import { SAFETY_RULE_NAMES } from '../safety/Rules.ts'
 import {
@@ -60,6 +61,8 @@ export interface SuiteReport {
   /** The logging gaps and the situations of all runs. */
   readonly coverage: readonly string[]
   readonly unmet: UnmetRequirements | undefined
+  /** The verdict of the runs that could be checked. */
+  readonly verdict: Verdict
 }
 
 const titled = (title: string, rows: readonly string[]) =>
@@ -246,5 +249,6 @@ export const suiteReport = (
     summary.counts === undefined
       ? runs.flatMap((run) => showSingleRun(run, verbose))
       : [...showRuns(runs, summary, unchecked, verbose), ...coverage]
-  return { summary, text: [...body, ...(unmet?.outcome.text ?? [])], coverage, unmet }
+  const verdict = verdictOf({ runs: runs.map((run) => run.verdict), unmet })
+  return { summary, text: [...body, ...(unmet?.outcome.text ?? [])], coverage, unmet, verdict }
 }

@@ -57,11 +57,11 @@ const resultOf = (
 ): CheckTraceResult => {
   const [worst] = mostSeriousFirst(results)
   if (worst === undefined) return unusable({ message: 'no trace files were given' })
-  const { verdict, safety, conformance } = worst
+  const { safety, conformance } = worst
   const { line } = outcomeOf(worst)
-  const { text, unmet } = suiteReport(results, { unusable: [], empty }, options)
+  const { text, verdict } = suiteReport(results, { unusable: [], empty }, options)
   return {
-    verdict: verdict === 'passed' && unmet !== undefined ? 'inconclusive' : verdict,
+    verdict,
     safety: safety.safety,
     ...(conformance && { conformance: conformance.conformance }),
     ...(line !== undefined && { line }),

@@ -35,6 +35,8 @@ export interface SafetyResult {
   readonly safety: 'violates' | 'no violation found' | 'inconclusive'
   /** The fields to log, as the object of "Log ...". Present if the trace shows too little, even with a violation. */
   readonly missing?: string
+  /** A violation that relies on an order of lines which is in doubt. `missing` says how to settle it. */
+  readonly suspectedViolation?: SafetyViolation
   readonly events: number
   /** The first violation of each rule, most serious first. */
   readonly violations: readonly SafetyViolation[]
@@ -108,16 +110,6 @@ const missingFields = ({ logged, commits }: MonitorState): string | undefined =>
     ? `${logEnd} on every line that has state.commitIndex`
     : undefined
 }
-
-/** Makes a result inconclusive for lack of `missing`, if that is given and the run has no violation. */
-export const withMissing = (result: SafetyResult, missing: string | undefined): SafetyResult =>
-  missing === undefined
-    ? result
-    : {
-        ...result,
-        safety: result.violations.length > 0 ? result.safety : 'inconclusive',
-        missing: result.missing ?? missing,
-      }
 
 /** Returns the result for the findings so far. */
 export const resultOf = (

@@ -127,6 +127,36 @@ const createLateNoOps = () => {
   }
 }
 
+const acknowledges = ({ type, success }: ObservedMessage): boolean =>
+  type === 'AppendEntriesResponse' && success === true
+
+/**
+ * Detects a follower that accepts entries, and acknowledges them only in a later step. A missing response
+ * alone, like a lost write, is no evidence of asynchronous storage, because a common bug looks the same.
+ */
+const createLateAcknowledgments = () => {
+  const waiting = new Set<ServerId>()
+  let isFound = false
+  return {
+    add: (line: TraceLine): void => {
+      const { server, message, sent } = line
+      if (isFound || sent === undefined) return
+      const names = namesOf(line)
+      const isRequest =
+        message?.type === 'AppendEntriesRequest' || names.includes('HandleAppendEntriesRequest')
+      const end = (message?.prevLogIndex ?? 0) + (message?.entries?.length ?? 0)
+      if (
+        isRequest &&
+        !sent.some(({ success, matchIndex = end }) => success === false || matchIndex >= end)
+      )
+        waiting.add(server)
+      const isLocal = message === undefined && !names.some((name) => name.startsWith('Handle'))
+      isFound = isLocal && waiting.has(server) && sent.some(acknowledges)
+    },
+    isFound: () => isFound,
+  }
+}
+
 export interface InferredOptions {
   readonly add: (line: TraceLine) => void
   readonly names: () => readonly OptionName[]
@@ -139,9 +169,12 @@ export interface InferredOptions {
 export const createInferredOptions = (membership?: TraceHeader['membership']): InferredOptions => {
   const inferred = new Set<Evidence>()
   const lateNoOps = createLateNoOps()
+  const lateAcknowledgments = createLateAcknowledgments()
   return {
     add: (line) => {
       lateNoOps.add(line)
+      lateAcknowledgments.add(line)
+      if (lateAcknowledgments.isFound()) inferred.add('AsynchronousStorage')
       for (const option of inLine(line)) inferred.add(option)
     },
     names: () =>

@@ -39,6 +39,14 @@ const CONDITIONS = [
   'matchIndex-at-snapshot',
 ] as const
 
+export type Condition = (typeof CONDITIONS)[number]
+
+/** One independent cause of an unexplained deviation: a field that differs, or else a condition. */
+export interface Cause extends Partial<Pick<FieldDifference, 'field' | 'direction'>> {
+  readonly subject: string
+  readonly condition?: Condition
+}
+
 /** Returns a logged message's type, or "Message" if the type was not logged. */
 export const typeOf = ({ type }: ObservedMessage = {}): string => type ?? 'Message'
 
@@ -84,65 +92,74 @@ const CONSEQUENCES: Readonly<Record<string, readonly string[]>> = {
   offset: ['data', 'done'],
 }
 
-const causeOf = ({ field, direction }: FieldDifference): string => `${field}-${direction}`
+const changeOf = ({ field, direction }: FieldDifference): string => `${field}-${direction}`
 
 /** A lower index can explain a lower term, for example, but never a higher one. */
 const explains = (cause: FieldDifference, effect: FieldDifference): boolean =>
   [cause.direction, effect.direction].toSorted().join() !== 'higher,lower' &&
-  [cause.field, causeOf(cause)]
+  [cause.field, changeOf(cause)]
     .flatMap((key) => CONSEQUENCES[key] ?? [])
-    .some((key) => key === effect.field || key === causeOf(effect))
+    .some((key) => key === effect.field || key === changeOf(effect))
 
-const namesFor = (
+const causesFor = (
   subject: string,
-  condition: (typeof CONDITIONS)[number],
+  condition: Condition,
   differences: readonly FieldDifference[] = [],
-): readonly string[] => {
+): readonly Cause[] => {
   const roots = differences
     .filter((one) => !differences.some((other) => explains(other, one)))
     .toSorted((a, b) => FIELDS.indexOf(a.field) - FIELDS.indexOf(b.field))
-  return (roots.length === 0 ? [condition] : roots.map(causeOf)).map((it) => `${subject}.${it}`)
+    .map(({ field, direction }) => ({ subject, field, direction }))
+  return roots.length === 0 ? [{ subject, condition }] : roots
 }
 
 /** Gives one name to all state fields that describe the log. Message fields keep their names. */
 const asLogField = (difference: FieldDifference): FieldDifference =>
   LOG_FIELDS.includes(difference.field) ? { ...difference, field: 'log' } : difference
 
-const nameForDisabled = (action: string, conjunct = ''): string => {
+const causeOfDisabled = (subject: string, conjunct = ''): Cause => {
   const words = new Set(conjunct.match(/\w+/g))
-  const variable = serverVariables.find((name) => words.has(name))
-  return `${action}.${variable === undefined ? 'disabled' : `disabled-by-${variable}`}`
+  const field = serverVariables.find((name) => words.has(name))
+  return { subject, condition: 'disabled', ...(field && { field }) }
+}
+
+/** Returns the independent causes in `reason`, most serious first. */
+export const causesOf = (reason: Reason): readonly Cause[] =>
+  match(reason)
+    .with({ _tag: 'NotEnabled' }, ({ action, conjuncts }) => [
+      causeOfDisabled(actionOf(action), conjuncts[0]?.text),
+    ])
+    .with({ _tag: 'NotAllowed' }, ({ action }) => causesFor(action, 'option-missing'))
+    .with({ _tag: 'OtherState' }, ({ actions, differences }) =>
+      causesFor(mainAction(actions) ?? 'Server', 'disabled', differences.map(asLogField)),
+    )
+    .with({ _tag: 'SendsOther' }, ({ type, differences }) =>
+      causesFor(type, 'not-sent', differences),
+    )
+    .with({ _tag: 'SendsMore' }, ({ observed }) =>
+      causesFor(typeOf(observed[0]), 'sent-unexpectedly'),
+    )
+    .with({ _tag: 'NeverSent' }, ({ message, differences }) =>
+      causesFor(typeOf(message), 'never-sent', differences),
+    )
+    .with({ _tag: 'Overtaken' }, ({ message }) => causesFor(typeOf(message), 'out-of-order'))
+    .with({ _tag: 'NotAddressed' }, ({ message }) => causesFor(typeOf(message), 'wrong-recipient'))
+    .with({ _tag: 'NotHandled' }, ({ actions }) =>
+      causesFor(actions[0] ?? 'Server', 'wrong-message'),
+    )
+    .with({ _tag: 'Unconfirmed' }, () => causesFor('ServeRead', 'unconfirmed'))
+    .with({ _tag: 'Circle' }, ({ waits }) =>
+      causesFor(typeOf(waits[0]?.message), 'received-before-sent'),
+    )
+    .exhaustive()
+
+const nameOf = ({ subject, field, direction, condition }: Cause): string => {
+  if (condition === undefined) return `${subject}.${field}-${direction}`
+  return field === undefined ? `${subject}.${condition}` : `${subject}.${condition}-by-${field}`
 }
 
 /** Returns a name for each independent cause in `reason`, most serious first. */
-export const deviationNamesOf = (reason: Reason): readonly string[] =>
-  match(reason)
-    .with({ _tag: 'NotEnabled' }, ({ action, conjuncts }) => [
-      nameForDisabled(actionOf(action), conjuncts[0]?.text),
-    ])
-    .with({ _tag: 'NotAllowed' }, ({ action }) => namesFor(action, 'option-missing'))
-    .with({ _tag: 'OtherState' }, ({ actions, differences }) =>
-      namesFor(mainAction(actions) ?? 'Server', 'disabled', differences.map(asLogField)),
-    )
-    .with({ _tag: 'SendsOther' }, ({ type, differences }) =>
-      namesFor(type, 'not-sent', differences),
-    )
-    .with({ _tag: 'SendsMore' }, ({ observed }) =>
-      namesFor(typeOf(observed[0]), 'sent-unexpectedly'),
-    )
-    .with({ _tag: 'NeverSent' }, ({ message, differences }) =>
-      namesFor(typeOf(message), 'never-sent', differences),
-    )
-    .with({ _tag: 'Overtaken' }, ({ message }) => namesFor(typeOf(message), 'out-of-order'))
-    .with({ _tag: 'NotAddressed' }, ({ message }) => namesFor(typeOf(message), 'wrong-recipient'))
-    .with({ _tag: 'NotHandled' }, ({ actions }) =>
-      namesFor(actions[0] ?? 'Server', 'wrong-message'),
-    )
-    .with({ _tag: 'Unconfirmed' }, () => namesFor('ServeRead', 'unconfirmed'))
-    .with({ _tag: 'Circle' }, ({ waits }) =>
-      namesFor(typeOf(waits[0]?.message), 'received-before-sent'),
-    )
-    .exhaustive()
+export const deviationNamesOf = (reason: Reason): readonly string[] => causesOf(reason).map(nameOf)
 
 /** Moves the differences that `name` stands for ahead of their consequences and of unrelated ones. */
 export const withCauseFirst = (reason: Reason, name: string): Reason => {

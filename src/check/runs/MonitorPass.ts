@@ -2,33 +2,30 @@
 import type { ProgressResult } from '../../progress/ProgressResult.ts'
 import { createProgressTracker } from '../../progress/ProgressTracker.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
-import type { LoggedFields } from '../../safety/LoggedFields.ts'
 import type { SafetyMonitor } from '../../safety/Monitor.ts'
 import type { SafetyResult, SafetyViolation } from '../../safety/SafetyResult.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import type { LineOrder } from '../../trace/RaftTrace.ts'
-import { type CheckPolicy, isWaived } from '../Verdict.ts'
-import { reliesOnOrder } from './EarlyLines.ts'
-import { type Obstacle, obstacleIn } from './Obstacles.ts'
+import type { Doubt } from '../ConformanceResult.ts'
+import { firstViolation } from '../Verdict.ts'
+import { obstacleIn } from './Obstacles.ts'
 import { locate, type RunFiles } from './PerServerRun.ts'
-import { noteHeader, type RepeatedHeaders } from './RepeatedHeaders.ts'
+import type { Survey } from './Survey.ts'
 import { createTolerantMonitor } from './TolerantMonitor.ts'
 
-/** The settings of a pass. They are plain data, as is its result, so that the caller can run it elsewhere. */
-export interface MonitorSettings {
-  readonly policy: CheckPolicy
-  /** The fields that the run's first lines log. */
-  readonly logged: LoggedFields
+export interface MonitorOptions {
   /** The number of the last line for the progress tracker. */
-  readonly upTo?: number | undefined
-  readonly isGrowing: boolean
+  readonly upTo?: number
+  /** Set if the files are still growing. */
+  readonly waitForMore?: unknown
+  /** Is called at most once, if a long run violates a rule that is not waived. The check continues. */
+  readonly onViolation?: (violation: EarlyViolation) => void
 }
 
 export interface MonitorFindings {
   readonly safety: SafetyResult
   readonly progress: ProgressResult
-  readonly obstacle: Obstacle | undefined
-  readonly headers: RepeatedHeaders
+  readonly obstacle: Doubt | undefined
   readonly impossibleAt: TraceLocation | undefined
 }
 
@@ -45,13 +42,17 @@ export interface MonitorPass extends Pick<SafetyMonitor, 'pick'> {
   readonly violation: () => SafetyViolation | undefined
   /** Reports that violation if the run is long, and none has been reported yet. */
   readonly reportViolation: () => void
+  readonly lineCount: () => number
   readonly finish: () => MonitorFindings
 }
+
+export const reliesOnOrder = ({ assumptions }: SafetyViolation): boolean =>
+  assumptions.includes('causal') || assumptions.includes('real-time')
 
 export const orderOf = ({ header, files }: RunFiles): LineOrder =>
   files.length > 1 ? 'per-server' : (header.order ?? 'causal')
 
-const monitorFor = (run: RunFiles, { isGrowing, logged }: MonitorSettings) => {
+const monitorFor = (run: RunFiles, { logged }: Survey, isGrowing: boolean) => {
   const { header, files } = run
   const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
   if (files.length === 1)
@@ -62,22 +63,20 @@ const monitorFor = (run: RunFiles, { isGrowing, logged }: MonitorSettings) => {
 }
 
 /** The number of lines after which the monitor is asked for violations. A shorter run gets only its report. */
-export const VIOLATION_INTERVAL = 2000
+const VIOLATION_INTERVAL = 2000
 
-/** Creates a pass. It calls `onViolation` at most once, if a long run violates a rule that is not waived. */
+/** Creates the pass for one reading of a surveyed run. */
 export const createMonitorPass = (
   run: RunFiles,
-  settings: MonitorSettings,
-  onViolation?: (violation: EarlyViolation) => void,
+  survey: Survey,
+  { upTo = Infinity, waitForMore, onViolation }: MonitorOptions,
 ): MonitorPass => {
-  const { policy, upTo = Infinity } = settings
-  const monitor = monitorFor(run, settings)
+  const monitor = monitorFor(run, survey, waitForMore !== undefined)
   const tracker = createProgressTracker(run.header)
-  const headers: RepeatedHeaders = new Map()
-  let obstacle: Obstacle | undefined
+  let obstacle: Doubt | undefined
   let lines = 0
   let isReported = false
-  const violation = () => monitor.violations().find((each) => !isWaived(each, policy))
+  const violation = () => firstViolation({ violations: monitor.violations() }, survey.policy)
   const reportViolation = (): void => {
     if (onViolation === undefined || isReported || lines < VIOLATION_INTERVAL) return
     const found = violation()
@@ -91,7 +90,6 @@ export const createMonitorPass = (
       const { line, number } = numbered
       const at = { file, line: number }
       monitor.add(line, at)
-      noteHeader(headers, file, numbered)
       obstacle ??= obstacleIn(run.header, numbered)
       if (number <= upTo) tracker.add(line, at)
       if (++lines % VIOLATION_INTERVAL === 0) reportViolation()
@@ -99,11 +97,11 @@ export const createMonitorPass = (
     pick: monitor.pick,
     violation,
     reportViolation,
+    lineCount: () => lines,
     finish: () => ({
       safety: monitor.finish(),
       progress: tracker.result(),
       obstacle,
-      headers,
       impossibleAt: monitor.firstImpossible(),
     }),
   }

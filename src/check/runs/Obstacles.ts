@@ -8,14 +8,9 @@ import { showsMembershipChange } from '../../trace/InferredOptions.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import { type ConformanceResult, type DeviationGroup, failsRun } from '../ConformanceResult.ts'
-import type { SearchStop } from '../reasons/InconclusiveReasons.ts'
-import type { RunFiles } from './PerServerRun.ts'
+import type { Doubt } from '../ConformanceResult.ts'
 
 export type SkippedLine = SkippedEvent & TraceLocation
-
-/** The reason why a mismatch at or after `line` proves nothing. */
-export type Obstacle = Pick<SearchStop, 'line' | 'reason' | 'remedy'>
 
 const SAFETY_ONLY = 'pass --safety-only to check the safety rules alone'
 
@@ -31,8 +26,8 @@ const fetches = (line: TraceLine): boolean =>
 export const obstacleIn = (
   { membership, options = [] }: TraceHeader,
   { line, number }: NumberedLine,
-): Obstacle | undefined => {
-  const unsupported = (feature: string): Obstacle => ({
+): Doubt | undefined => {
+  const unsupported = (feature: string): Doubt => ({
     line: number,
     reason: `the specification does not describe ${feature}`,
     remedy: SAFETY_ONLY,
@@ -57,44 +52,18 @@ export const obstacleIn = (
 export const missingLines = (
   { mayLoseLines }: TraceHeader,
   [skipped]: readonly SkippedLine[],
-): Obstacle | undefined => {
+): Doubt | undefined => {
   if (skipped !== undefined)
     return {
       line: skipped.line,
-      reason: 'this line does not match the specification, but a skipped event may explain it',
+      reason: 'a skipped event may explain this line',
       remedy: 'record the run with the events of etcd-io/raft only, or write a raft-trace',
     }
   return mayLoseLines === true
     ? {
         line: 1,
-        reason:
-          'this line does not match the specification, but the header declares that lines may be missing',
+        reason: 'the header declares that lines may be missing',
         remedy: `log every step and remove "mayLoseLines", or ${SAFETY_ONLY}`,
       }
     : undefined
-}
-
-/**
- * Ends the result at the first failing deviation that may follow the obstacle. The result is inconclusive
- * unless a deviation that is known to precede the obstacle fails the run.
- */
-export const stopAtObstacle = (
-  result: ConformanceResult,
-  { header, files }: RunFiles,
-  obstacle: Obstacle | undefined,
-  strict: boolean,
-): ConformanceResult => {
-  if (obstacle === undefined) return result
-  const { line, reason, remedy } = obstacle
-  const isOrdered = files.length === 1 && header.order !== 'per-server'
-  const precedes = ({ first }: DeviationGroup): boolean => isOrdered && first.line < line
-  const excused = result.deviations.find((each) => failsRun(each, strict) && !precedes(each))
-  if (excused === undefined) return result
-  const deviations = result.deviations.slice(0, result.deviations.indexOf(excused))
-  return {
-    ...result,
-    conformance: deviations.some((each) => failsRun(each, strict)) ? 'deviates' : 'inconclusive',
-    deviations,
-    stop: { ...excused.first, reason, remedy },
-  }
 }

@@ -9,7 +9,7 @@ import { ETCD_NOTE } from '../../trace/etcd/Header.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { correctEtcdLogs } from './EtcdLogs.ts'
-import type { Obstacle } from './Obstacles.ts'
+import type { Doubt } from '../ConformanceResult.ts'
 import { mapFiles, type RunFiles } from './PerServerRun.ts'
 import {
   entriesIn,
@@ -118,7 +118,7 @@ const findRejections = async ({ header, files }: RunFiles) => {
 interface CorrectedRun {
   readonly run: RunFiles
   /** Set if the step that appends a rejected change may have been left uncorrected. */
-  readonly obstacle?: Obstacle | undefined
+  readonly obstacle?: Doubt | undefined
 }
 
 /**

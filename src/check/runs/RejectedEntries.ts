@@ -6,7 +6,7 @@ import type { TraceLocation } from '../../safety/Findings.ts'
 import { showsMembershipChange } from '../../trace/InferredOptions.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type RejectedChange, type TraceLine } from '../../trace/RaftTrace.ts'
-import type { Obstacle } from './Obstacles.ts'
+import type { Doubt } from '../ConformanceResult.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import { type InputProblem, scanLines } from './TraceSources.ts'
 
@@ -81,7 +81,7 @@ const findMismatch = ({ rejection, isChange, isCommand, terms }: Evidence): Inpu
 export const matchRejections = async (
   { files }: RunFiles,
   rejections: readonly LoggedRejection[],
-): Promise<E.Either<InputProblem, Obstacle | undefined>> => {
+): Promise<E.Either<InputProblem, Doubt | undefined>> => {
   const unseen = { isAppended: false, isChange: false, isCommand: false }
   const evidence = rejections.map((rejection): Evidence => ({
     rejection,

@@ -1,33 +1,34 @@
 /** Runs the conformance search on the lines of one run, and collects the requested details. */
-import type { LoggedFields } from '../../safety/LoggedFields.ts'
+import {
+  createLeadershipTracker,
+  type Leadership,
+  type LeadershipStep,
+} from '../../progress/Leadership.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
-import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
+import type { LineLocation, TraceLine } from '../../trace/RaftTrace.ts'
 import {
   type CheckedLine,
   type Checker,
   createChecker,
   type MessageStatistics,
 } from '../Checker.ts'
-import { type ConformanceResult, type ConformanceTally, createTally } from '../ConformanceResult.ts'
 import {
-  createLeadershipTracker,
-  type Leadership,
-  type LeadershipStep,
-} from '../../progress/Leadership.ts'
+  type ConformanceResult,
+  createTally,
+  type DeviationGroup,
+  type Doubt,
+} from '../ConformanceResult.ts'
 import { explainLine, type LineExplanation } from '../LineExplanation.ts'
-import { checkInFileOrder } from '../merge/FileOrder.ts'
 import type { ServerLog } from '../merge/LogCursor.ts'
 import { checkLogs } from '../merge/Merge.ts'
 import { textOf } from '../observed/Records.ts'
+import { createOmissionReview } from '../omissions/Omissions.ts'
 import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
 import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
-import { createCommitClaims } from './CommitClaims.ts'
-import type { FailingLine } from './Omissions.ts'
-import { createRecoveredLogs } from './RecoveredLogs.ts'
-import { extendHistory, type ServerHistory } from './ServerHistory.ts'
+import type { RunFiles } from './PerServerRun.ts'
+import type { Survey } from './Survey.ts'
 import { addedFields, createLineCompleter } from './UnchangedVariables.ts'
-import { MAX_RECHECKED_LINES } from './UndeclaredOption.ts'
 
 /** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
 export const MAX_SHOWN_STEPS = 200
@@ -36,20 +37,16 @@ export const MAX_SHOWN_STEPS = 200
 export const MAX_PREFIX_LINES = 50_000
 
 export interface RunSearchOptions extends Partial<Pick<CheckLimits, 'perLine' | 'states'>> {
-  /** Makes benign deviations fail the run unless they are accepted. */
-  readonly strict?: boolean
   /** The details to add to the result. */
   readonly collect?: readonly ('recent' | 'leadership' | 'prefix')[]
   /** The number of a line to explain. */
   readonly explain?: number
   /** The number of the last line to search. */
   readonly upTo?: number
-  /** Makes `merge` follow the line numbers instead of backtracking. The logs must be parts of one file. */
-  readonly followsFile?: boolean
   /** Is called between lines. If it returns a promise, the search waits, so that the event loop can run. */
   readonly pause?: () => Promise<void> | undefined
-  /** Receives the result of each line, and a test of whether no sent message fits the one that it receives. */
-  readonly onChecked?: (checked: CheckedLine, isUnsent: () => boolean) => void
+  /** Takes the result of each line, and returns true to end the search. */
+  readonly until?: (checked: CheckedLine, fails: boolean) => boolean
 }
 
 export interface SearchDetails {
@@ -60,27 +57,37 @@ export interface SearchDetails {
   /** The lines through the first deviation that fails the run, in the order of checking. */
   readonly prefix?: readonly TraceLine[]
   readonly explanation?: LineExplanation
+  /** The fields that make the first failing line fail, and that it omits as unchanged. */
+  readonly assumedUnchanged?: readonly string[]
 }
 
-export interface RunSearch {
-  readonly tally: ConformanceTally
-  readonly hold: Checker['hold']
-  /** Checks the next line of a trace that is in causal order. Does nothing after a stop. */
-  readonly add: (line: NumberedLine) => void
+export interface SearchFindings {
+  readonly conformance: ConformanceResult
+  /** The first line that fails the run, with its failing deviations. */
+  readonly firstFailing:
+    (LineLocation & { readonly failures: readonly DeviationGroup[] }) | undefined
+  /** Set if omitted fields could have caused that line to fail. */
+  readonly omission: Doubt | undefined
+  readonly details: SearchDetails
+}
+
+export interface RunSearch extends Pick<Checker, 'hold'> {
+  /** Returns true once a line has failed or has stopped the search. */
+  readonly hasFailed: () => boolean
+  /** Completes and checks the next line of a trace that is in causal order. Returns false if the search has ended. */
+  readonly add: (line: NumberedLine) => boolean
+  /** Adds the variables that a line omits as unchanged. It must be given each server's lines in order. */
+  readonly complete: (line: NumberedLine) => NumberedLine
+  /** Returns true if a completed line would match now, at worst with benign deviations. */
+  readonly matches: (line: TraceLine) => boolean
+  /** Checks a completed line, and tells whether it has a failing deviation or stops the search. */
+  readonly check: (line: NumberedLine) => { readonly checked: CheckedLine; readonly fails: boolean }
   /** Merges and checks per-server logs. See `checkLogs`. */
   readonly merge: (
     logs: readonly ServerLog[],
     waitForMore?: () => Promise<boolean>,
-    isCanceled?: () => boolean,
   ) => Promise<void>
-  readonly result: () => {
-    readonly conformance: ConformanceResult
-    readonly failing: readonly FailingLine[]
-    /** See `CommitClaims`. */
-    readonly claimsPossibleCommits: boolean
-    /** See `RecoveredLogs`. */
-    readonly keepsAcknowledged: boolean
-  } & SearchDetails
+  readonly result: () => SearchFindings
 }
 
 /** Returns the limits of the search, with defaults for those that are not given. */
@@ -98,118 +105,127 @@ const leadershipStepOf = ({ line, number, nodes, stop }: CheckedLine): Leadershi
   stops: stop !== undefined,
 })
 
-/** Returns true if no sent message fits a line. A line that stops the search has no reasons that could tell. */
-const isUnsent = (checker: Checker, { line, number, divergence, stop }: CheckedLine): boolean =>
-  stop?.line === number
-    ? line.message !== undefined && checker.lookAhead(line).messages === 0
-    : divergence?.reasons.some(({ _tag }) => _tag === 'NeverSent') === true
-
-const mergeOptionsOf = (
-  header: TraceHeader,
-  { strict }: RunSearchOptions,
-  waitForMore: (() => Promise<boolean>) | undefined,
-) => ({
-  accept: header.accept ?? [],
-  strict: strict === true,
-  // Growing files are read again until they have every line that precedes a logged receive.
-  mayEndEarly: header.complete?.includes('steps') || waitForMore ? [] : header.servers,
-  ...(waitForMore && { waitForMore }),
-})
-
-/** Returns a log that completes each line, and pauses before reading it. */
-const completedLog = (
-  log: ServerLog,
-  completed: (line: NumberedLine) => NumberedLine,
-  pause: RunSearchOptions['pause'],
-): ServerLog => ({
-  ...log,
-  next: async () => {
-    const line = await (pause?.()?.then(log.next) ?? log.next())
-    return line && completed(line)
-  },
-})
+const assumedUnchangedOn = ({ line, divergence }: CheckedLine): readonly string[] => {
+  const differing = (divergence?.reasons ?? []).flatMap((reason) =>
+    reason._tag === 'OtherState' ? reason.differences.map(({ field }) => field) : [],
+  )
+  return addedFields(line).filter((field) => differing.includes(field))
+}
 
 /**
- * Creates the search for one run.
+ * Creates the collector of a search's details. Its `add` must be told whether a line is the first that fails.
  *
- * @param logged the fields that the run's first lines log
  * @param isViolationAt returns true if the most serious violation so far ends at this line
  */
-export const createRunSearch = (
+const createDetails = (
+  checker: Checker,
   spec: CompiledSpec,
-  header: TraceHeader,
-  options: RunSearchOptions,
-  logged: LoggedFields,
-  isViolationAt: (at: LineLocation) => boolean = () => false,
-): RunSearch => {
-  const { collect = [], explain, upTo = Infinity, pause } = options
-  const checker = createChecker(spec, header, limitsOf(options))
-  const tally = createTally(header, options.strict)
-  const complete = createLineCompleter(header, logged)
-  const completed = ({ line, number }: NumberedLine) => ({ line: complete(line), number })
+  { header }: RunFiles,
+  { collect = [], explain }: RunSearchOptions,
+  isViolationAt: (at: LineLocation) => boolean,
+) => {
   const history = collect.includes('recent')
     ? createRecentHistory(checker, spec, header, MAX_SHOWN_STEPS)
     : undefined
   const leaders = collect.includes('leadership')
     ? createLeadershipTracker(checker.electionViews, header)
     : undefined
-  const prefix: TraceLine[] = []
-  const maxPrefix = collect.includes('prefix') ? MAX_PREFIX_LINES : MAX_RECHECKED_LINES
-  const failing: FailingLine[] = []
-  const histories = new Map<string, ServerHistory>()
-  const claims = createCommitClaims()
-  const recovered = createRecoveredLogs()
+  const prefix: TraceLine[] | undefined = collect.includes('prefix') ? [] : undefined
   let explanation: LineExplanation | undefined
+  let assumedUnchanged: readonly string[] | undefined
   let showsViolation = false
-  const onLine = (checked: CheckedLine): void => {
-    const knownFailures = tally.failures().length
-    const hadFailed = knownFailures > 0
-    tally.add(checked)
-    claims.add(checked)
-    recovered.add(checked)
-    options.onChecked?.(checked, () => isUnsent(checker, checked))
+  const add = (checked: CheckedLine, isFirstFailure: boolean): void => {
     leaders?.add(leadershipStepOf(checked))
     if (checked.number === explain) explanation = explainLine(checked)
-    if (!hadFailed && prefix.length <= maxPrefix) prefix.push(checked.line)
-    const { server } = checked.line
-    histories.set(server, extendHistory(histories.get(server), checked))
-    const added = tally.failures().slice(knownFailures)
-    if (added.length > 0) {
-      const names = added.map(({ name }) => name)
-      const omitted = addedFields(checked.line)
-      failing.push({ checked, names, omitted, prefix, histories: new Map(histories) })
-    }
+    if (!assumedUnchanged && prefix && prefix.length <= MAX_PREFIX_LINES) prefix.push(checked.line)
+    if (isFirstFailure) assumedUnchanged = assumedUnchangedOn(checked)
     if (history === undefined) return
     history.add(checked)
-    const violates = isViolationAt({ server, line: checked.number })
+    const violates = isViolationAt({ server: checked.line.server, line: checked.number })
     showsViolation ||= violates
-    if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
+    if (violates || (!showsViolation && isFirstFailure)) history.pin()
   }
-  const forMerge = (log: ServerLog): ServerLog => completedLog(log, completed, pause)
-  return {
-    tally,
-    hold: checker.hold,
-    add: (line) => {
-      if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(completed(line)))
+  const result = (): SearchDetails => ({
+    messages: checker.messages(),
+    ...(history && { recent: history.result() }),
+    ...(leaders && { leadership: leaders.result() }),
+    ...(prefix && { prefix }),
+    ...(explanation && { explanation }),
+    ...(assumedUnchanged && { assumedUnchanged }),
+  })
+  return { add, result }
+}
+
+/** Creates the search for one reading of a surveyed run. */
+export const createRunSearch = (
+  spec: CompiledSpec,
+  run: RunFiles,
+  { declared, logged, policy }: Survey,
+  options: RunSearchOptions,
+  isViolationAt: (at: LineLocation) => boolean,
+): RunSearch => {
+  const { header, files } = run
+  const { upTo = Infinity, pause, until } = options
+  const checker = createChecker(spec, header, limitsOf(options))
+  const tally = createTally(header, policy.strict)
+  const details = createDetails(checker, spec, run, options, isViolationAt)
+  const origin = { isMerged: files.length > 1, isInferred: declared.options === undefined }
+  const omissions = createOmissionReview(header, origin)
+  const completeLine = createLineCompleter(header, logged)
+  const complete = ({ line, number }: NumberedLine) => ({ line: completeLine(line), number })
+  let firstFailing: SearchFindings['firstFailing']
+  let isOver = false
+  const onLine = (checked: CheckedLine): boolean => {
+    const known = tally.failures().length
+    const fails = tally.add(checked)
+    const failures = fails ? tally.failures().slice(known) : []
+    const isFirstFailure = known === 0 && failures.length > 0
+    if (isFirstFailure)
+      firstFailing = { server: checked.line.server, line: checked.number, failures }
+    omissions.add(checked, failures)
+    details.add(checked, isFirstFailure)
+    isOver ||= until?.(checked, fails) === true || tally.hasStopped()
+    return fails
+  }
+  const forMerge = ({ server, next }: ServerLog): ServerLog => ({
+    server,
+    next: async () => {
+      const line = await (pause?.()?.then(next) ?? next())
+      return line && complete(line)
     },
-    merge: (logs, waitForMore, isCanceled) =>
-      options.followsFile
-        ? checkInFileOrder(checker, logs.map(forMerge), onLine, () => failing.length > 0)
-        : checkLogs(checker, logs.map(forMerge), {
-            onLine,
-            ...mergeOptionsOf(header, options, waitForMore),
-            ...(isCanceled && { isCanceled }),
-          }),
-    result: () => ({
-      conformance: tally.result(),
-      messages: checker.messages(),
-      ...(history && { recent: history.result() }),
-      ...(leaders && { leadership: leaders.result() }),
-      ...(collect.includes('prefix') && { prefix }),
-      failing,
-      claimsPossibleCommits: claims.arePossible(),
-      keepsAcknowledged: recovered.keepAcknowledged(),
-      ...(explanation && { explanation }),
-    }),
+  })
+  return {
+    hold: checker.hold,
+    hasFailed: () => firstFailing !== undefined || tally.hasStopped(),
+    add: (line) => {
+      isOver ||= line.number > upTo
+      if (!isOver) onLine(checker.advance(complete(line)))
+      return !isOver
+    },
+    complete,
+    matches: (line) =>
+      (['nothing', 'benign'] as const).some((tolerates) => {
+        const { explained, limitReached } = checker.lookAhead(line, tolerates)
+        return explained && !limitReached
+      }),
+    check: (line) => {
+      const checked = checker.advance(line)
+      return { checked, fails: onLine(checked) }
+    },
+    merge: (logs, waitForMore) =>
+      checkLogs(checker, logs.map(forMerge), {
+        onLine,
+        accept: header.accept ?? [],
+        strict: policy.strict === true,
+        // Growing files are read again until they have every line that precedes a logged receive.
+        mayEndEarly: header.complete?.includes('steps') || waitForMore ? [] : header.servers,
+        isCanceled: () => isOver,
+        ...(waitForMore && { waitForMore }),
+      }),
+    result: () => {
+      const conformance = tally.result()
+      const omission = omissions.doubt(conformance)
+      return { conformance, firstFailing, omission, details: details.result() }
+    },
   }
 }

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { ETCD_NOTE } from '../../trace/etcd/Header.ts'
 import type { RunFile, RunFiles } from './PerServerRun.ts'
-import { openSource, scanLines, type TraceSource } from './TraceSources.ts'
+import { openSource, type TraceSource } from './TraceSources.ts'
 
 /**
  * Returns a function that finds a string field of a line without parsing the line. It finds the field only
@@ -38,15 +38,4 @@ export const splitByServer = async (run: RunFiles): Promise<RunFiles> => {
     header: { ...header, order: 'per-server' },
     files: first === undefined ? files : [first, ...others],
   }
-}
-
-/** Returns true if a file has the lines of several servers, and those of each server are adjacent. */
-export const isGroupedByServer = async (source: TraceSource): Promise<boolean> => {
-  const seen = new Set<string>()
-  let previous: string | undefined
-  for await (const { line } of scanLines(source)) {
-    if (line.server !== previous && seen.has(line.server)) return false
-    seen.add((previous = line.server))
-  }
-  return seen.size > 1
 }

@@ -56,7 +56,7 @@ const causeOf = async (
   const shrunk = shrink(
     (each) => createChecker(specFor(each), each, limitsOf(options)),
     { header: singleFileHeader(checked), lines: prefix },
-    { name: deviation.name, strict: options.strict === true },
+    { name: deviation.name, strict: policy.strict === true },
   )
   if (shrunk === undefined)
     return E.left('the deviation does not recur when the lines are checked as a single file')

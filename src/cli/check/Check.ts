@@ -68,7 +68,7 @@ const checkAndReport = async (
       return {
         text: suite.text,
         json: suite.unmet === undefined ? [] : [suite.unmet.json],
-        exit: suite.unmet === undefined ? EXIT_OK : EXIT_INCONCLUSIVE,
+        exit: VERDICT_CODES[suite.verdict],
         write: () => writeReports(io, options, results, suite),
       }
     },

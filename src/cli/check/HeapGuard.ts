@@ -1,6 +1,6 @@
 /** Stops a check with a message before V8 would abort the process for lack of memory. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { FeedOptions } from '../../check/runs/runCheckers.ts'
+import type { FeedOptions } from '../../check/runs/examine.ts'
 import type { TraceSource } from '../../check/runs/TraceSources.ts'
 import type { Io } from '../io/Io.ts'
 import { problemOfSystemError, systemErrorCode } from '../io/SystemError.ts'

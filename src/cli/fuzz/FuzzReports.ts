@@ -1,4 +1,5 @@
 /** Prints the results of `fuzz`, and writes its optional reports with the code of `check`. */
+import { verdictOf } from '../../check/Verdict.ts'
 import type { FuzzResults } from '../../fuzz/Campaign.ts'
 import { fuzzVerdict } from '../../fuzz/FuzzVerdict.ts'
 import { fuzzResultsToJson, showFuzzCoverage, showFuzzResults } from '../../report/Fuzz.ts'
@@ -85,12 +86,11 @@ export const reportFuzzResults = async (
   const unmet = findUnmetByFuzz(results, options.require)
   const text = [...report, ...(unmet?.outcome.text ?? [])]
   const found = fuzzVerdict(results)
-  const changed = unmet &&
-    found === 'passed' && { verdict: 'inconclusive' as const, why: unmet.why }
+  const verdict = verdictOf({ runs: [found], unmet })
   if (options.json)
     await printJson(io, {
       ...fuzzResultsToJson(results, findings),
-      ...changed,
+      ...(verdict !== found && { verdict, why: unmet?.why }),
       require: unmet?.json,
     })
   else await io.stdout(text)
@@ -100,5 +100,5 @@ export const reportFuzzResults = async (
     unmet: unmet?.outcome,
   }
   const isWritten = await publish(io, options, published, text, findings[0])
-  return isWritten ? VERDICT_CODES[changed ? changed.verdict : found] : EXIT_INVALID_INPUT
+  return isWritten ? VERDICT_CODES[verdict] : EXIT_INVALID_INPUT
 }

@@ -73,5 +73,5 @@ test('lastApplied bounds a group commit that shows neither commitIndex nor durab
   t.like(await checkRun(false), { code: 0 })
   const { code, stdout } = await checkRun(true)
   t.is(code, 3)
-  t.regex(stdout, /:9: this line seems to deviate \(AdvanceCommitIndex\.disabled\)/)
+  t.regex(stdout, /:9: conformance: inconclusive \(suspected: AdvanceCommitIndex\.disabled\)/)
 })

@@ -62,14 +62,22 @@ test('every safe deviation has a test case', (t) => {
   t.deepEqual(distinct(tested), distinct(Object.keys(SAFE_DEVIATIONS)))
 })
 
-test('only the directory of the principles names a safe deviation', (t) => {
+test('only the principles and the tables of symptoms name a safe deviation', (t) => {
   const naming = readdirSync('src', { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
     .filter((file) => {
       const text = readFileSync(join('src', file), 'utf8')
       return Object.keys(SAFE_DEVIATIONS).some((name) => text.includes(`'${name}'`))
     })
-  t.deepEqual(distinct(naming.map((file) => dirname(file))), [join('check', 'principles')])
+  t.deepEqual(
+    naming.filter((file) => dirname(file) !== join('check', 'principles')).toSorted(),
+    [
+      'omissions/CommitClaims',
+      'omissions/OmittedFields',
+      'runs/LoggingMistakes',
+      'runs/Readings',
+    ].map((name) => join('check', `${name}.ts`)),
+  )
 })
 
 for (const [behavior, { benign, suspicious = [], cases }] of Object.entries(BEHAVIORS)) {

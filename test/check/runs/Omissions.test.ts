@@ -52,20 +52,16 @@ test('the report names an option that the header rules out and that explains the
   const text = synchronous.map((line) => JSON.stringify(line)).join('\n')
   const { verdict, explanation } = await checkTrace(text)
   t.is(verdict, 'failed')
-  t.regex(explanation, /Declaring AsynchronousStorage explains/)
+  t.regex(explanation, /may use AsynchronousStorage/)
 })
 
-test('the options that an inconclusive run suggests make it pass', async (t) => {
-  const { conformance } = await checkedRunOf([undeclared, ...unanswered])
-  const suggested = /"options":\[.*\]/.exec(conformance?.stop?.remedy ?? '')?.[0] ?? ''
-  const header = { ...undeclared, ...(JSON.parse(`{${suggested}}`) as object) }
+test('an option that nothing shows is off, and the report names it after the bug', async (t) => {
+  const text = [undeclared, ...unanswered].map((line) => JSON.stringify(line)).join('\n')
+  const { verdict, explanation } = await checkTrace(text)
+  t.is(verdict, 'failed')
+  t.regex(explanation, /forgets to send the response[^]*may use AsynchronousStorage/)
+  const header = { ...undeclared, options: ['AsynchronousStorage'] }
   t.is((await checkedRunOf([header, ...unanswered])).verdict, 'passed')
-})
-
-test('a run without options is inconclusive if it passes with one that no line shows', async (t) => {
-  const { verdict, conformance } = await checkedRunOf([undeclared, ...unanswered])
-  t.is(verdict, 'inconclusive')
-  t.regex(conformance?.stop?.remedy ?? '', /to the header, without AsynchronousStorage if/)
 })
 
 test('a run without options fails if a later line fails with the option too', async (t) => {
@@ -208,7 +204,7 @@ test('omitted entries can have replaced a longer, conflicting suffix', async (t)
   ])
   const run = await checkedRunOf(REMOVALS.sent(trace))
   t.is(run.verdict, 'inconclusive')
-  t.regex(run.conformance?.stop?.reason ?? '', /log-shorter/)
+  t.regex(run.conformance?.suspectedDeviations?.[0]?.name ?? '', /log-shorter/)
 })
 
 for (const name of ['check/principles/busy-follower', 'progress/braft-transfer-blocked-by-lease'])

@@ -147,7 +147,6 @@ const CORRECT = [
     'message',
   ],
   ["a leader's file lacks a response", perServer(HEADER, UNCOUNTED), 'received'],
-  ['the voters change without an action', caseNamed('voters-changed'), 'action'],
   ['a new server catches up', filesIn('catch-up'), 'message'],
   ['a leader steps down during a write', completingWriteAfter({}), 'action'],
 ] as const
@@ -159,27 +158,27 @@ for (const [situation, trace, field] of CORRECT)
     t.regex(explanation, new RegExp(`Next: log .*"${field}"`))
   })
 
-test('a quorum that only an unlogged membership change allows is inconclusive', async (t) => {
-  for (const safetyOnly of [false, true]) {
-    const { verdict, explanation } = await checkTrace(shrinking({}), { safetyOnly })
-    t.is(verdict, 'inconclusive', explanation)
-    t.regex(explanation, /declare the "options" or "membership"/)
+test('a quorum that only an unlogged membership change allows fails, and the report names the option', async (t) => {
+  for (const trace of [shrinking({}), caseNamed('voters-changed')]) {
+    const { verdict, explanation } = await checkTrace(trace)
+    t.is(verdict, 'failed', explanation)
+    t.regex(explanation, /may use SingleServerChanges/)
   }
+  t.like(await checkTrace(shrinking({}), { safetyOnly: true }), { verdict: 'failed' })
+  t.like(await checkTrace(shrinking({ options: ['SingleServerChanges'] })), { verdict: 'passed' })
 })
 
-test('requests with entries rule out a membership change, unless a server may join', async (t) => {
+test('the report names no membership change that the header or the entries rule out', async (t) => {
   const request = (index: number) => {
-    const fields = {
-      source: 'a',
-      term: 1,
-      prevLogIndex: index - 1,
-      entries: [{ term: 1, value: 'x' }],
-    }
+    const entries = [{ term: 1, value: 'x' }]
+    const fields = { source: 'a', term: 1, prevLogIndex: index - 1, entries }
     return { message: { type: 'AppendEntriesRequest', ...fields } }
   }
-  const spare = { servers: [...HEADER.servers, 'd'], initialVoters: HEADER.servers }
-  t.like(await checkTrace(shrinking({}, request)), { verdict: 'failed' })
-  t.like(await checkTrace(shrinking(spare, request)), { verdict: 'inconclusive' })
+  for (const trace of [shrinking({}, request), shrinking({ membership: 'fixed' })]) {
+    const { verdict, explanation } = await checkTrace(trace)
+    t.is(verdict, 'failed')
+    t.notRegex(explanation, /SingleServerChanges/)
+  }
 })
 
 const FAULTY = {

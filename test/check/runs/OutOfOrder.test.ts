@@ -159,7 +159,7 @@ test('without sent, an early leaderCommit in a declared order is inconclusive', 
   const heartbeat = { server: 'b', message, state: state('Follower', 2, 2) }
   const { verdict, explanation } = await checkTrace(textOf(trace.toSpliced(9, 0, heartbeat)))
   t.is(verdict, 'inconclusive', explanation)
-  t.regex(explanation, /line 10 is either misplaced or a premature step/)
+  t.regex(explanation, /:10: conformance: inconclusive \(suspected: [^]*Next: log "sent"\.\n/)
 })
 
 const STATES = REMOVALS.action(REMOVALS.sent(REMOVALS.message(RUN)))
@@ -170,11 +170,7 @@ test('a follower that has a term or an entry before its leader does not pass', a
   const verdictsWith = (order: Partial<TraceHeader>) =>
     Promise.all([2, 5, 8].map((line) => verdictWith(line, order)))
   t.deepEqual(await verdictsWith({}), ['inconclusive', 'inconclusive', 'inconclusive'])
-  t.deepEqual(await verdictsWith({ order: 'real-time' }), [
-    'inconclusive',
-    'failed',
-    'inconclusive',
-  ])
+  t.deepEqual(await verdictsWith({ order: 'real-time' }), ['inconclusive', 'failed', 'failed'])
 })
 
 /** Server a wins and commits before b's lines are flushed. */
@@ -193,7 +189,8 @@ test('a buffered trace of states is blamed only for what holds in every order', 
     const { verdict, explanation } = await checkTrace(textOf(lines), { safetyOnly })
     t.is(verdict, 'inconclusive', explanation)
     t.regex(explanation, /declare the true "order" \("causal" or "per-server"\)/)
-    t.notRegex(explanation, /voters|learners/)
+    t.regex(explanation, /:4: safety: inconclusive \(suspected: ElectionQuorum\)\n.*\n.*Evidence:/)
+    t.notRegex(explanation, /Next:.*(voters|learners)/)
     const blamed = async (...more: readonly object[]) =>
       findingsOf(await checkedRunOf([fixed, ...lines.slice(1), ...more], { safetyOnly })).violations
     t.deepEqual(await blamed(lowersTerm), ['TermMonotonicity at 12'])
@@ -204,7 +201,7 @@ test('a buffered trace of states is blamed only for what holds in every order', 
 test('the advice for an unsettled order names only the fields that are missing', async (t) => {
   const trace = swapped(REMOVALS.action(REMOVALS.message(RUN)), 9)
   const { explanation } = await checkTrace(textOf(trace.toSpliced(1, 0, { ...IDLE, sent: [] })))
-  t.regex(explanation, /Log "message", or declare/)
+  t.regex(explanation, /Next: log "message", or declare/)
 })
 
 test('a long grouped trace of states needs no full search for its safety result', async (t) => {
@@ -238,7 +235,7 @@ test('an early quorum in a trace of states is inconclusive, and fails in a decla
         safetyOnly,
       })
       t.is(verdict, 'inconclusive', explanation)
-      t.regex(explanation, /Log "message" and "sent", or declare the true "order"/)
+      t.regex(explanation, /Next: log "message" and "sent", or declare the true "order"/)
       const declared = swapped(declaring(trace, { order: 'causal' }), line)
       t.is((await checkedRunOf(declared, { safetyOnly })).verdict, 'failed')
     }
@@ -273,7 +270,7 @@ test('a misplaced line does not let a read pass that is stale in the declared or
     textOf([...trace, read, { ...read, reads: { served: ['r'] } }]),
   )
   t.is(verdict, 'inconclusive')
-  t.regex(explanation, /Log the lines in real-time order/)
+  t.regex(explanation, /suspected: ReadFreshness[^]*Next: log the lines in real-time order/)
 })
 
 test('a file that is too long to keep in memory is reordered', async (t) => {

@@ -43,8 +43,11 @@ test("a rejection is inconclusive if no leader's log shows its entry", async (t)
   for (const trace of [withoutTail(TRACE), editing('s1', withoutTail), beyondLog]) {
     const { verdict, explanation } = await checkTrace(trace)
     t.is(verdict, 'inconclusive', explanation)
-    t.regex(explanation, /rejectedChanges lists {"index":[27],"term":1}.*\n.*log state\.logTail/)
-    t.notRegex(explanation, /"rejected membership change"/)
+    t.regex(
+      explanation,
+      /rejectedChanges lists {"index":[27],"term":1}[^]*Next: log state\.logTail/,
+    )
+    t.notRegex(explanation, /deviates|--accept/)
   }
 })
 

@@ -37,7 +37,7 @@ test('a logTail that skips an entry is not blamed on a declared "changes"', asyn
 test('AsynchronousStorage is suggested although an initial state has no durableIndex', async (t) => {
   const { verdict, explanation } = await checkTrace(read('storage-hint-lost-with-initial/initial'))
   t.is(verdict, 'failed')
-  t.regex(explanation, /Declaring AsynchronousStorage explains/)
+  t.regex(explanation, /may use AsynchronousStorage/)
 })
 
 test('LeaseRead is suggested although an initial leader has no read variables', async (t) => {

@@ -16,7 +16,7 @@ test('a request to oneself is a deviation', async (t) => {
 
 test('ConfigurationAppliedLate is suggested, unless the header rules it out', async (t) => {
   const trace = read('applied-late')
-  t.regex(await reportOn(trace), /Declaring ConfigurationAppliedLate explains this line/)
+  t.regex(await reportOn(trace), /may use ConfigurationAppliedLate/)
   const onAppend = await checkTrace(trace.replace('"accept":[]', '"membership":"on-append"'))
   t.is(onAppend.verdict, 'failed')
   t.notRegex(onAppend.explanation, /Declaring/)

@@ -217,7 +217,13 @@ const cases: readonly Case[] = [
     trace('wide-actions-list', replacing('"actions":[', '"actions":["InstallSnapshot",')),
     1,
   ],
-  ['followers that fetch', trace('fetch'), 3, /fetch entries\.\n.*--safety-only/, /deviat/],
+  [
+    'followers that fetch',
+    trace('fetch'),
+    3,
+    /fetch entries\.\n[^]*Next: pass --safety-only/,
+    /deviates|--accept/,
+  ],
 
   [
     'a step-down that clears the vote',

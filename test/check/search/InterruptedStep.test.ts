@@ -46,13 +46,12 @@ test('an interrupted step may or may not have written an entry that its line doe
     'conforms',
     'deviates',
   ])
-  // Without a list of options, one of two entries may be a no-op that no line shows.
-  t.deepEqual(await withLengths(header, [0, 1, 2, 3]), [
-    'conforms',
-    'conforms',
-    'inconclusive',
-    'deviates',
-  ])
+  // One of two entries may be a no-op, but an option that nothing shows is off.
+  const lines = [...ELECTED, crash, act('s1', 'Restart', { lastLogIndex: 2 })]
+  t.like(await checkedRunOf([header, ...lines]), {
+    verdict: 'failed',
+    undeclaredOption: 'LeaderNoOp',
+  })
 })
 
 const voteCutShort = (votedFor: string | null): TraceLine => ({

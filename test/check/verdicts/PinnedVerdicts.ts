@@ -38,7 +38,7 @@ const showVerdict = ({ verdict, safety, conformance }: CheckedRun): string => {
   return [verdict, ...rules, ...(deviation ? [deviation.name] : [])].join(' ')
 }
 
-const verdictOf = async (sources: readonly TraceSource[]): Promise<string> => {
+export const verdictOf = async (sources: readonly TraceSource[]): Promise<string> => {
   const groups = await checkRuns(sources)
   if (isLeft(groups)) return 'unusable'
   const verdicts: string[] = []

@@ -44,7 +44,7 @@ const faultyRun = (mutant: Mutant) => {
 }
 
 /** Replaces a line's state with the six basic fields of the quick start. */
-const withBasicState = (
+export const withBasicState = (
   { digest: _digest, earlierDigests: _earlier, ...line }: TraceLine,
   { currentTerm, votedFor, role, commitIndex, log }: Server,
 ): TraceLine => ({
@@ -59,7 +59,11 @@ const withBasicState = (
   },
 })
 
-const runOf = (name: string, header: TraceHeader, lines: readonly TraceLine[]): PinnedRun => ({
+export const runOf = (
+  name: string,
+  header: TraceHeader,
+  lines: readonly TraceLine[],
+): PinnedRun => ({
   name,
   sources: [textSource(name, [headerText(header), ...lines.map(lineText), ''].join('\n'))],
 })

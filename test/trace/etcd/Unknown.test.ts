@@ -54,7 +54,7 @@ test('an unknown event in one file can explain a line of another file', async (t
   )
   const { verdict, explanation } = await checkTrace(files)
   t.is(verdict, 'inconclusive', explanation)
-  t.regex(explanation, /a skipped event may explain it/)
+  t.regex(explanation, /a skipped event may explain this line/)
 })
 
 test('an unknown event may be a restart, but may not be part of the bootstrap', async (t) => {

@@ -5,52 +5,48 @@ import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import type { CheckedLine } from '../Checker.ts'
+import type { Symptom } from '../deviations/Symptoms.ts'
 import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
 import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { receivedBy } from '../search/Received.ts'
-import type { ServerHistory } from './ServerHistory.ts'
+import type { IndexInTerm, ServerHistory } from './ServerHistory.ts'
 
 export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
   /** A summary of each server's lines through this one. */
   readonly histories: ReadonlyMap<string, ServerHistory>
-  /** The lines through this one. A long prefix is cut off. */
-  readonly prefix: readonly TraceLine[]
+  /** The server's line before this one. */
+  readonly previous: TraceLine | undefined
   /** Returns true if no line of the run has the field, which is named as in the coverage report. */
   readonly neverLogs: (field: string) => boolean
   /** Returns true if the run takes the action, whether or not a line names it. */
   readonly takes: (action: ActionName) => boolean
   /** True if SingleServerChanges was inferred, although no line names a change of a single voter. */
   readonly guessesMembership: boolean
-  /** True if the header lists no options, but lists a server that is not an initial voter. */
-  readonly hasSpareServers: boolean
-  /** The number of initial voters. */
-  readonly voterCount: number
+  readonly initialVoters: readonly string[]
   /** False if a line claims an index that its server cannot ever have committed. */
   readonly claimsPossibleCommits: boolean
-  /** False if a leader's line shows the acknowledgment of an entry that a restart has lost. */
-  readonly keepsAcknowledged: boolean
+  /** The highest acknowledgment by the line's server that a leader has logged, even on a later line. */
+  readonly acknowledged: IndexInTerm | undefined
   /** True if no other line deviates in the same way, and the server's own file need not show every response. */
   readonly mayLackResponse: boolean
   /** True if the lines come from per-server files. */
   readonly isMerged: boolean
-  /** The names of the run's benign deviations. */
-  readonly benign: readonly string[]
+  /** The run's benign deviations. */
+  readonly benign: readonly Symptom[]
 }
 
-/** Returns true if the line logs a received message of the given type, and neither end logs its field. */
-export const messageOmits = (
-  { line, histories, neverLogs }: OmissionEvidence,
-  type: MessageType,
-  field: keyof ObservedMessage,
-): boolean => {
-  const m = line.message && receivedBy(line)
-  if (m?.type !== type || m[field] !== undefined) return false
-  if (histories.get(m.source ?? '')?.sentFields?.[type]?.includes(field)) return false
-  // If other requests have the field, a separate heartbeat omits nothing: it has no such field.
-  return !mayBeSeparateHeartbeat(m) || [`message.${field}`, `sent.${field}`].every(neverLogs)
-}
+/** Returns a test of whether the line logs a received message of the given type, and neither end logs its field. */
+export const messageOmits =
+  (type: MessageType, field: keyof ObservedMessage) =>
+  ({ line, histories, neverLogs }: OmissionEvidence): boolean => {
+    const m = line.message && receivedBy(line)
+    if (m?.type !== type || m[field] !== undefined) return false
+    if (histories.get(m.source ?? '')?.sentFields?.[type]?.includes(field)) return false
+    // If other requests have the field, a separate heartbeat omits nothing: it has no such field.
+    return !mayBeSeparateHeartbeat(m) || [`message.${field}`, `sent.${field}`].every(neverLogs)
+  }
 
 /** Returns true if the line receives a message of the given type from a server that omits some sends. */
 export const receivesUnloggedSend = (
@@ -76,7 +72,7 @@ export const omitsAcknowledgments = ({ neverLogs, histories }: OmissionEvidence)
     (field) => neverLogs(`message.${field}`) && neverLogs(`sent.${field}`),
   ) &&
   neverLogs('message.matchIndex') &&
-  [...histories.values()].some(({ hasReceivedResponse }) => hasReceivedResponse)
+  [...histories.values()].some(({ responses }) => responses.size > 0)
 
 export const omitsActions = ({ histories }: OmissionEvidence): boolean =>
   [...histories.values()].every(({ hasNamedAction }) => !hasNamedAction)
@@ -92,8 +88,8 @@ export const endsWithNewEntry = ({ line: { state = {} }, before }: OmissionEvide
 }
 
 /** Returns true if the line shows the same state as its server's previous line. */
-export const changesNothing = ({ line: { server, state }, histories }: OmissionEvidence): boolean =>
-  state !== undefined && deepEqual(state, histories.get(server)?.previous?.state)
+export const changesNothing = ({ line: { state }, previous }: OmissionEvidence): boolean =>
+  state !== undefined && deepEqual(state, previous?.state)
 
 /** Returns true if the line shows the log that its server had before. */
 export const keepsLog = ({ line: { state = {} }, before }: OmissionEvidence): boolean =>
@@ -128,30 +124,54 @@ export const commitsOwnEntry = ({
       termOfEntry(view, state?.commitIndex ?? 0) === view.currentTerm,
   )
 
-/** Returns true if the server has received several entries at once, and has yet to acknowledge its whole log. */
-export const maySyncInParts = ({ line, prefix, before }: OmissionEvidence): boolean => {
-  const own = prefix.slice(0, -1).filter(({ server }) => server === line.server)
-  const acknowledged = own.flatMap(({ sent = [] }) => sent).findLast((m) => m.success)?.matchIndex
-  return (
-    own.some(({ message }) => (message?.entries?.length ?? 0) > 1) &&
-    before().some((view) => lastIndex(view) !== acknowledged)
+/** Returns true if the responses that a leader has received can have acknowledged the entry that it commits. */
+export const mayHaveQuorum = (evidence: OmissionEvidence): boolean => {
+  const { line, histories, initialVoters, isMerged, benign } = evidence
+  const { currentTerm = 0, commitIndex = Infinity, durableIndex = commitIndex } = line.state ?? {}
+  const { voters = initialVoters } = line.state?.configuration ?? {}
+  const covers = ({ term, index }: IndexInTerm = { term: 0, index: 0 }): boolean =>
+    term > currentTerm || (term === currentTerm && index >= commitIndex)
+  // A follower's line that needs a benign deviation waits in a merge, so it can come after its own response.
+  const mayComeLate = isMerged && benign.length > 0
+  const { responses } = histories.get(line.server) ?? {}
+  const quorum = voters.filter((id) =>
+    id === line.server
+      ? durableIndex >= commitIndex
+      : covers(histories.get(id)?.acknowledged) && (mayComeLate || covers(responses?.get(id))),
   )
+  return 2 * quorum.length > voters.length
 }
 
-/** Returns true if the line's snapshot ends at an index that a leader of its term has applied. */
-export const showsAppliedSnapshot = ({ line: { state }, prefix }: OmissionEvidence): boolean =>
-  prefix.some(
-    ({ state: other }) =>
-      other?.role === 'Leader' &&
-      other.currentTerm === state?.currentTerm &&
-      other.lastApplied !== undefined &&
-      other.lastApplied === state?.snapshot?.lastIncludedIndex,
-  )
+/** Returns true if the server has received several entries at once, and has yet to acknowledge its whole log. */
+export const maySyncInParts = ({ line, histories, before }: OmissionEvidence): boolean => {
+  const { hasReceivedBatch = false, loggedMatch } = histories.get(line.server) ?? {}
+  return hasReceivedBatch && before().some((view) => lastIndex(view) !== loggedMatch)
+}
 
-/** Returns true if a majority's latest lines show the line's commitIndex on disk. */
-export const commitsSyncedEntry = ({ line, histories, voterCount }: OmissionEvidence): boolean => {
-  const synced = [...histories.values()].filter(
-    ({ latest }) => (latest.state?.durableIndex ?? 0) >= (line.state?.commitIndex ?? Infinity),
-  )
-  return 2 * synced.length > voterCount
+/** Returns false if the line's log lacks an entry that its server has acknowledged in the same term. */
+export const keepsAcknowledged = ({ line: { state }, acknowledged }: OmissionEvidence): boolean =>
+  acknowledged === undefined ||
+  acknowledged.term !== (state?.currentTerm ?? acknowledged.term) ||
+  acknowledged.index <= (observedLastIndex(state) ?? Infinity)
+
+/** Returns the latest state of the leader of a term, if every line of that server shows its position. */
+const leaderOf = ({ histories }: OmissionEvidence, term: number | undefined) =>
+  histories
+    .values()
+    .find(({ leading, omitsPosition }) => !omitsPosition && leading?.state?.currentTerm === term)
+    ?.leading?.state
+
+/** Returns true if the leader of the line's term has applied every entry in the line's snapshot. */
+export const showsAppliedSnapshot = (evidence: OmissionEvidence): boolean => {
+  const { currentTerm, snapshot } = evidence.line.state ?? {}
+  const { lastApplied = 0 } = leaderOf(evidence, currentTerm) ?? {}
+  return (snapshot?.lastIncludedIndex ?? Infinity) <= lastApplied
+}
+
+/** Returns true if the line's log ends with an entry that the leader of the entry's term has never had. */
+export const showsInventedEntry = (evidence: OmissionEvidence): boolean => {
+  const { state = {} } = evidence.line
+  const term = state.lastLogTerm ?? (state.logTail?.entries ?? state.log)?.at(-1)?.term
+  const leader = term === undefined ? undefined : leaderOf(evidence, term)
+  return (observedLastIndex(state) ?? 0) > (observedLastIndex(leader) ?? Infinity)
 }

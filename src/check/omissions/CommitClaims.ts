@@ -7,10 +7,19 @@ import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
+import {
+  DISABLED_BY_NO_VARIABLE,
+  fits,
+  symptomOf,
+  type SymptomPattern,
+} from '../deviations/Symptoms.ts'
 
 /** Matches the deviations of a line that claims more than the search has committed. */
-export const EXCESS_COMMIT =
-  /\.(leaderCommit|lastIncludedIndex)-higher$|^(TakeSnapshot|AdvanceCommitIndex)\.disabled$|^earlier-commit-repeated$/
+export const EXCESS_COMMIT: readonly SymptomPattern[] = [
+  { field: ['leaderCommit', 'lastIncludedIndex'], direction: 'higher' },
+  { subject: ['TakeSnapshot', 'AdvanceCommitIndex'], ...DISABLED_BY_NO_VARIABLE },
+  'earlier-commit-repeated',
+]
 
 export interface CommitClaims {
   /** Takes each line in the order of checking. */
@@ -43,11 +52,14 @@ export const createCommitClaims = (): CommitClaims => {
       const { server } = line
       const actions = namesOf(line)
       if (actions.includes('TakeSnapshot')) snapshots.set(server, (snapshots.get(server) ?? 0) + 1)
-      const names = [...suspicious, ...(divergence?.unexplained ?? []).map(({ name }) => name)]
-      if (names.some((name) => EXCESS_COMMIT.test(name))) arePossible &&= isPossible(checked)
-      const known = nodes.map(({ view }) => view.commitIndex)
+      const symptoms = divergence && [...suspicious, ...divergence.unexplained.map(symptomOf)]
+      if (symptoms?.some(fits(EXCESS_COMMIT))) arePossible &&= isPossible(checked)
+      const known = nodes.reduce(
+        (max, { view }) => Math.max(max, view.commitIndex),
+        highestOf(server),
+      )
       const unlogged = actions.includes('Restart') ? acknowledgedBefore(checked) : []
-      highest.set(server, Math.max(highestOf(server), ...known, ...unlogged))
+      highest.set(server, Math.max(known, ...unlogged))
     },
     arePossible: () => arePossible,
   }

@@ -1,0 +1,164 @@
+/**
+ * Gathers the evidence that a shared file is out of causal order, as when several threads write to it or
+ * per-server files were concatenated.
+ *
+ * A failure alone is no evidence. A leader that commits too early looks correct once its follower's later
+ * acknowledgment is moved up. The order is *disproved* only if a line receives a message that no earlier line can
+ * have sent, and matches after a later line that shows the send. It is *in doubt* if the lines leave it open, and
+ * the search passes in another order.
+ */
+import deepEqual from 'deep-eql'
+import * as E from 'fp-ts/lib/Either.js'
+import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import type { CheckedLine } from '../Checker.ts'
+import { inWaitingOrder } from '../merge/WaitingOrder.ts'
+import { receivedBy } from '../search/Received.ts'
+import { type Examination, examine, type Feed, type FeedOptions, readRun } from './examine.ts'
+import { reliesOnOrder } from './MonitorPass.ts'
+import { mapFiles } from './PerServerRun.ts'
+import { createMessageBalance, createShownSends, mayAwaitWrite } from './ShownSends.ts'
+import type { Survey } from './Survey.ts'
+import { forScanning } from './TraceSources.ts'
+
+/** A line that fails in the order of the file, and may be misplaced. */
+export interface Suspect extends LineLocation {
+  /** True if the order is disproved once the line matches, because no earlier line can have sent its message. */
+  readonly isEarly: boolean
+  /**
+   * True if no later line can prove that the line is misplaced. A bug, such as an early commit or an entry that a
+   * follower appends twice, then logs the same lines as a correct run that is out of order.
+   */
+  readonly isOpen: boolean
+}
+
+const leavesOrderOpen = ({ run, logsMessages, logsSends }: Survey, line?: TraceLine): boolean =>
+  logsMessages
+    ? !logsSends && line !== undefined && receivedBy(line)?.type?.endsWith('Request') === true
+    : run.header.order === undefined
+
+/** Returns a function that takes each line in the order of the file, and tells whether it is a suspect. */
+export const createSuspectTest = (survey: Survey) => {
+  const { header } = survey.run
+  const exceedsSends = createMessageBalance()
+  return ({ line, number, divergence, stop }: CheckedLine, fails: boolean): Suspect | undefined => {
+    // A duplicate also exceeds the count, so the count cannot disprove an order that the header declares.
+    const isSurplus = header.order === undefined && exceedsSends(line)
+    if (!fails) return undefined
+    // The search also stops at a message that may have been sent before the trace began.
+    const isUnsent = stop
+      ? line.message !== undefined && header.inFlight !== 'unknown'
+      : divergence?.reasons.some(({ _tag }) => _tag === 'NeverSent') === true
+    // In a grouped file, even a line that names no message may precede the step that caused it.
+    const isEarly =
+      isSurplus || isUnsent || survey.groupedLines > 0 || header.order === 'per-server'
+    const isOpen = stop === undefined && leavesOrderOpen(survey, line)
+    return isEarly || isOpen ? { server: line.server, line: number, isEarly, isOpen } : undefined
+  }
+}
+
+/**
+ * Returns the header under which the monitor reports only what holds in every order. The file is still
+ * complete, so a quorum that none of its lines supplies remains a violation.
+ */
+const withoutOrder = ({ run: { header }, logsAllServers }: Survey): TraceHeader => {
+  const { complete = [] } = header
+  return {
+    ...header,
+    order: 'per-server',
+    complete: logsAllServers ? [...complete, 'steps'] : complete,
+  }
+}
+
+/** Returns the lines that the trial must reach, and the first one if the order may be in doubt. */
+const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }: Examination) => {
+  const unsafe = safety.violations
+    .filter(reliesOnOrder)
+    .map(({ witness }) => witness.at(-1)?.line ?? 1)
+  const [first] = suspects
+  const isOpen = safety.violations.length > 0 ? leavesOrderOpen(survey) : first?.isOpen === true
+  const doubted = Math.min(first?.line ?? Infinity, ...unsafe)
+  return {
+    early: new Set(suspects.filter(({ isEarly }) => isEarly).map(({ line }) => line)),
+    // A growing file cannot show that the whole run passes.
+    doubted: isOpen && doubted < Infinity && !survey.run.files[0].source.peek ? doubted : undefined,
+    mayAssumeSends: survey.run.header.order === undefined && unsafe.length === 0,
+  }
+}
+
+interface OrderTrial {
+  /** The line that disproves the order. */
+  readonly misplaced?: LineLocation | undefined
+  /** The results without the file's order, if the first line in doubt passes and the trial has reached the end. */
+  readonly reordered?: Examination | undefined
+}
+
+/**
+ * Checks a shared file in an order in which each line waits until it matches, and stops once the result is known.
+ *
+ * @param spend takes one step from the run's budget, and returns false if none is left
+ */
+export const tryWaitingOrder = async (
+  survey: Survey,
+  {
+    suspects,
+    asWritten,
+  }: { readonly suspects: readonly Suspect[]; readonly asWritten: Examination },
+  options: FeedOptions,
+  spend: () => boolean,
+): Promise<OrderTrial> => {
+  const { header } = survey.run
+  const { early, doubted, mayAssumeSends } = goalsOf(survey, suspects, asWritten)
+  if (early.size === 0 && doubted === undefined) return {}
+  const shown = createShownSends()
+  // A later line must show the send, or a follower that acknowledges before its write would look correct once the
+  // write is moved up. A send that is only assumed counts if no order is declared, and no violation depends on it.
+  const precedesSend = (checked: CheckedLine): boolean =>
+    survey.groupedLines > 0 ||
+    shown.follow(checked, 'sent') ||
+    (!mayAwaitWrite(header, checked.line) && (mayAssumeSends || shown.follow(checked, 'implied')))
+  let misplaced: LineLocation | undefined
+  let [mayPass, hasPassed, hasStopped, isComplete] = [doubted !== undefined, false, false, false]
+  const feed: Feed = (run, _options, monitor, search) =>
+    readRun(run, {}, async ({ files: [file] }) => {
+      if (search === undefined || file === undefined) return
+      const states = new Map<string, TraceLine['state']>()
+      const read = async () => {
+        const logged = await file.next()
+        if (logged === undefined) return undefined
+        const { line, number } = search.complete(logged)
+        const isUnchanged = deepEqual(line.state, states.get(line.server))
+        states.set(line.server, line.state)
+        return {
+          line,
+          number,
+          logged,
+          isSilent: isUnchanged && !line.message && line.state?.role !== 'Follower',
+        }
+      }
+      const lines = inWaitingOrder(
+        read,
+        ({ line }) => hasStopped || (spend() && search.matches(line)),
+      )
+      for await (const { line, number, logged } of lines) {
+        monitor.add(file.source.file, logged)
+        // A search that has passed the line in doubt and then reaches a limit has still found evidence.
+        if (hasStopped) continue
+        const { checked, fails } = search.check({ line, number })
+        if (early.delete(number) && !fails && precedesSend(checked))
+          misplaced = { server: line.server, line: number }
+        shown.add(checked)
+        hasStopped = checked.stop !== undefined
+        hasPassed ||= number === doubted && !fails
+        mayPass &&= hasPassed || !fails
+        if (misplaced ?? (!spend() || (!mayPass && (early.size === 0 || hasStopped)))) return
+        await options.pause?.()
+      }
+      isComplete = mayPass
+    })
+  const run = { ...mapFiles(survey.run, forScanning), header: withoutOrder(survey) }
+  // In a growing file, the send may not have been written yet.
+  const { waitForMore, ...forPrefix } = options
+  await waitForMore?.()
+  const examined = await examine(run, survey, forPrefix, feed)
+  return { misplaced, reordered: isComplete && E.isRight(examined) ? examined.right : undefined }
+}

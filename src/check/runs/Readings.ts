@@ -1,0 +1,97 @@
+/** Lists the ways in which a trace can be read, other than as it is written. */
+import type { OptionName } from '../../raft/Constants.ts'
+import { findOptionConflict } from '../../raft/OptionConflicts.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
+import { OPTIONS, type TraceHeader } from '../../trace/RaftTrace.ts'
+import { checkInitialStates } from '../../trace/Read.ts'
+import { DISABLED_BY_NO_VARIABLE, type SymptomPattern } from '../deviations/Symptoms.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import type { Survey } from './Survey.ts'
+
+export interface OptionReading {
+  readonly _tag: 'WithOption'
+  readonly option: OptionName
+  /** The run's header with that option, and with the options that it requires. */
+  readonly header: TraceHeader
+  readonly symptoms: readonly SymptomPattern[]
+}
+
+export type Reading =
+  /** With `safetyOnly`, the search reads a shared file as it is written, up to a violation. */
+  | { readonly _tag: 'Searched' }
+  /** Each line of a shared file waits until it matches. This supplies the evidence about the file's order. */
+  | { readonly _tag: 'Waiting' }
+  /** A shared file is read as one file per server, because it is known to be out of order. */
+  | { readonly _tag: 'PerServer' }
+  /** A shared file is read in its own order to the end, because no other order has replaced it. */
+  | { readonly _tag: 'FileOrder' }
+  /** The servers have an option that nothing shows. This changes only the advice, never the verdict. */
+  | OptionReading
+
+const IGNORED: readonly SymptomPattern[] = ['message-ignored', 'higher-term-ignored']
+
+/** The deviations that a correct server shows if it has an option that its lines do not reveal. */
+const SYMPTOMS: Readonly<Partial<Record<OptionName, readonly SymptomPattern[]>>> = {
+  AsynchronousStorage: [
+    'response-missing',
+    { subject: ['Restart', 'Server'], field: 'log', direction: 'shorter' },
+    { field: 'durableIndex', direction: 'lower' },
+  ],
+  PreVote: ['campaigned-without-cause', 'pre-vote-without-cause'],
+  CheckQuorum: IGNORED,
+  // With leases, a server denies votes for a while after it restarts.
+  LeaseRead: IGNORED,
+  LeaderNoOp: [
+    { field: ['log', 'entries'], direction: 'longer' },
+    { field: 'prevLogIndex', direction: 'higher' },
+    { field: 'commitIndex', condition: 'disabled' },
+  ],
+  // A quorum is too small for the initial voters, or a server campaigns although it is not one of them.
+  SingleServerChanges: [
+    { field: 'role', direction: 'Leader' },
+    { field: 'commitIndex', direction: 'higher' },
+    { subject: ['AdvanceCommitIndex', 'BecomeLeader'], ...DISABLED_BY_NO_VARIABLE },
+    'committed-by-unusual-quorum',
+    'campaigned-without-cause',
+  ],
+  ConfigurationAppliedLate: [{ field: 'configuration', direction: 'different' }],
+}
+
+const NO_READS: ObservedState = { readRound: 0, readIndex: 0, readAcks: [], leaseWindow: 'Closed' }
+
+/**
+ * Adds the variables that an initial state needs with another option. The header had no reason to give them,
+ * so the server starts with no write or read in progress.
+ */
+const withIdleDefaults = (state: ObservedState): ObservedState => ({
+  durableIndex: observedLastIndex(state) ?? state.snapshot?.lastIncludedIndex ?? 0,
+  ...(state.role === 'Leader' && NO_READS),
+  ...state,
+})
+
+const isRuledOut = ({ membership }: TraceHeader, option: OptionName): boolean =>
+  (option === 'ConfigurationAppliedLate' && membership === 'on-append') ||
+  (option === 'SingleServerChanges' && membership === 'fixed')
+
+const optionReadings = (given: TraceHeader): readonly OptionReading[] => {
+  const { options = [] } = given
+  const initial = Object.fromEntries(
+    Object.entries(given.initial ?? {}).map(([id, state]) => [id, withIdleDefaults(state)]),
+  )
+  return OPTIONS.flatMap((option) => {
+    const symptoms = SYMPTOMS[option]
+    if (symptoms === undefined || options.includes(option) || isRuledOut(given, option)) return []
+    const required = option === 'LeaseRead' ? (['CheckQuorum', 'ReadIndex'] as const) : []
+    const header = { ...given, initial, options: [...new Set([...options, ...required, option])] }
+    const error = findOptionConflict(header.options) ?? checkInitialStates(header)
+    return error === undefined ? [{ _tag: 'WithOption', option, header, symptoms } as const] : []
+  })
+}
+
+const ORDERS = ['Searched', 'Waiting', 'PerServer', 'FileOrder'] as const
+
+/** Returns the readings in the order in which they are tried. The order of lines is settled first. */
+export const readingsOf = ({ run: { header, files } }: Survey): readonly Reading[] => [
+  ...(files.length === 1 ? ORDERS.map((_tag) => ({ _tag })) : []),
+  ...optionReadings(header),
+]
