@@ -13,6 +13,6 @@ test('the modules that the tour of the checker names exist', (t) => {
 test('each function is in the module that the tour of the checker gives for it', (t) => {
   for (const [, name = '', file = ''] of tour.matchAll(/`(\w+)`\sin\s`([\w/]+\.ts)`/g)) {
     const source = readFileSync(join('src/check', file), 'utf8')
-    t.true(source.includes(`const ${name} =`), `${file} does not define ${name}`)
+    t.true(new RegExp(`const ${name}(:| =)`).test(source), `${file} does not define ${name}`)
   }
 })
