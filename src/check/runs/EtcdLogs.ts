@@ -1,24 +1,10 @@
 /** Keeps the translated etcd logs of a run in memory, and corrects them for the fate of each membership change. */
 import * as E from 'fp-ts/lib/Either.js'
 import { correctedLines } from '../../trace/etcd/Rejections.ts'
-import type { Lines } from '../../trace/Lines.ts'
-import type { NumberedLine, OpenTrace } from '../../trace/OpenTrace.ts'
+import type { OpenTrace } from '../../trace/OpenTrace.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { mapFiles, type RunFiles } from './PerServerRun.ts'
 import { type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
-
-const withLines = async (
-  trace: OpenTrace,
-  replacements: ReadonlyMap<TraceLine, TraceLine>,
-): Promise<OpenTrace> => {
-  const replace = (it: NumberedLine) => ({ ...it, line: replacements.get(it.line) ?? it.line })
-  const batches: Lines<NumberedLine>[] = []
-  for await (const batch of trace.batches)
-    batches.push(
-      E.isLeft(batch) ? batch : E.right({ ...batch.right, lines: batch.right.lines.map(replace) }),
-    )
-  return { ...trace, batches }
-}
 
 /** The translations that the previews of some files have made. */
 export interface Translations {
@@ -59,9 +45,17 @@ export const correctEtcdLogs = async (run: RunFiles): Promise<E.Either<InputProb
   for (const { source } of run.files) {
     const opened = await openSource(source)
     if (E.isLeft(opened)) return opened
-    traces.set(source, opened.right)
+    // A raft-trace that was converted from an etcd log has been corrected already.
+    if (opened.right.changes === undefined) await opened.right.close()
+    else traces.set(source, opened.right)
   }
   const replacements = correctedLines([...traces.values()].flatMap(({ changes }) => changes ?? []))
-  for (const [source, trace] of traces) traces.set(source, await withLines(trace, replacements))
-  return E.right(mapFiles(run, (source) => ({ ...source, decoded: traces.get(source) })))
+  const correct = (line: TraceLine): TraceLine => replacements.get(line) ?? line
+  return E.right(
+    mapFiles(run, (source) => ({
+      ...source,
+      decoded: traces.get(source) ?? source.decoded,
+      correct,
+    })),
+  )
 }

@@ -126,7 +126,7 @@ const checkPerServer = async (outcome: Outcome, { survey, options }: Context): C
         'the lines of different servers are out of order, so a line number does not identify a state of the cluster; omit --line',
     })
   return pipe(
-    await examine(await splitByServer(survey.run), survey, options),
+    await examine(splitByServer(survey.run), survey, options),
     E.map((examined) => ({ ...outcome, examined, isCutShort: false })),
   )
 }
