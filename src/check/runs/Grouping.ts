@@ -1,26 +1,18 @@
 /** Groups trace files into runs. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { linesOf } from '../../trace/Lines.ts'
-import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
+import { FORMAT, type TraceLine } from '../../trace/RaftTrace.ts'
 import { createTranslations, type Translations } from './EtcdLogs.ts'
 import {
   combineIntoRun,
   isWholeRun,
   previewOf,
-  type RunFile,
   type RunFiles,
   showPartsOfRun,
   type TracePreview,
 } from './PerServerRun.ts'
-import {
-  forPreview,
-  forScanning,
-  type InputProblem,
-  openSource,
-  type TraceSource,
-} from './TraceSources.ts'
+import { leadingField } from './SharedFile.ts'
+import { forScanning, type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
 
 /** Overrides for grouping files into runs. If neither is set, the files' contents decide. */
 export interface GroupingOptions {
@@ -38,50 +30,63 @@ type Grouped = E.Either<InputProblem, readonly NamedRun[]>
 
 /** The number of lines that are read to find out which servers write to a file. */
 const PREVIEW_LINES = 1000
-const SHORT_PREVIEW_LINES = 16
 
 /** A file's preview, or the problem with its header or first event. */
 interface Previewed {
   readonly file: string
   readonly preview: E.Either<InputProblem, TracePreview>
-  /** Set for an etcd log. It has to be translated in full, so its first preview is a long one. */
-  readonly isTranslated?: boolean
+}
+
+const SERVER_FIELDS = /"(?:server|source)"\s*:\s*"(?:[^"\\]|\\.)*"/g
+/** JSON can spell a key's letters as escapes, which would hide it from `SERVER_FIELDS`. */
+const ESCAPED_LETTER = /\\u00[67]/
+
+/**
+ * Lets a preview skip each line that names the same servers as an earlier one. It would otherwise decode most
+ * of a large suite on one thread before any check starts. A log in another format is read in full.
+ */
+const createPreviewFilter = () => {
+  const seen = new Set<string>()
+  let isRaftTrace: boolean | undefined
+  let count = 0
+  const skips = (text: string): boolean => {
+    isRaftTrace ??= leadingField('format')(text) === FORMAT
+    if (count++ === 0 || !isRaftTrace) return false
+    if (count > PREVIEW_LINES + 1) return true
+    const servers = text.match(SERVER_FIELDS)?.join()
+    if (servers === undefined || ESCAPED_LETTER.test(text)) return false
+    return seen.size === seen.add(servers).size
+  }
+  return { skips, isFull: () => count > PREVIEW_LINES }
 }
 
 const previewSource = async (
   source: TraceSource,
-  wanted: number,
+  needsLines: boolean,
   translations: Translations,
 ): Promise<Previewed> => {
   const { file } = source
-  const trace = await openSource(forPreview(source))
+  const { skips, isFull } = createPreviewFilter()
+  const trace = await openSource({ ...forScanning(source), skips })
   if (E.isLeft(trace)) return { file, preview: trace }
   const { header, batches, changes, close } = trace.right
   const isTranslated = changes !== undefined
-  const maxLines = isTranslated ? PREVIEW_LINES : wanted
-  const lines: TraceLine[] = []
-  const silent = new Set(header.servers)
-  let problem: InputProblem | undefined
-  if (maxLines > 0)
+  let lines: readonly TraceLine[] = []
+  if (needsLines || isTranslated)
     for await (const batch of batches) {
-      if (E.isLeft(batch)) {
-        problem = { file, ...batch.left }
-        break
-      }
-      for (const { line } of batch.right.lines) {
-        lines.push(line)
-        silent.delete(line.server)
-      }
-      if (lines.length >= maxLines || silent.size === 0) break
+      // A file whose first event is invalid must not pass for that of an idle server. The check
+      // reports any later invalid line when it reaches the line.
+      if (E.isLeft(batch) && lines.length === 0)
+        return { file, preview: E.left({ file, ...batch.left }) }
+      if (E.isLeft(batch)) break
+      lines = [...lines, ...batch.right.lines.map(({ line }) => line)].slice(0, PREVIEW_LINES)
+      if (isFull() || header.servers.every((id) => lines.some(({ server }) => server === id))) break
     }
   await close()
-  // A file whose first event is invalid must not pass for that of an idle server. The check
-  // reports any later invalid line when it reaches the line.
-  if (problem !== undefined && lines.length === 0) return { file, preview: E.left(problem) }
-  const preview = previewOf(source, trace.right, lines.slice(0, maxLines))
+  const preview = previewOf(source, trace.right, lines)
   if (isTranslated && source.peek === undefined)
     translations.add(source, trace.right, preview.servers)
-  return { file, preview: E.right(preview), isTranslated }
+  return { file, preview: E.right(preview) }
 }
 
 const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
@@ -228,80 +233,24 @@ const detectRuns = (files: readonly Previewed[]): Grouped => {
   )
 }
 
-const SERVER_FIELD = /"server"\s*:\s*"[^"]*"/g
-/** JSON can spell a key's letters as escapes, which would hide it from `SERVER_FIELD`. */
-const ESCAPED_LETTER = /\\u00[67]/
-
-/**
- * Returns true if the text of a file's first lines names no server but its own, which is much faster
- * to find out than by decoding them. Returns false if in doubt, as for a log in another format.
- */
-const hasOnlyOwnLines = async ({ source, server = '' }: RunFile): Promise<boolean> => {
-  const bytes = await forScanning(source).open()
-  if (E.isLeft(bytes)) return false
-  const isOwn = (field: string): boolean => field.endsWith(`"${server}"`)
-  let events = 0
-  for await (const batch of linesOf(bytes.right, MAX_LINE_LENGTH)) {
-    if (E.isLeft(batch)) return false
-    for (const { number, text } of batch.right.lines) {
-      if (number === 1) continue
-      if (ESCAPED_LETTER.test(text) || !text.match(SERVER_FIELD)?.every(isOwn)) return false
-      if (++events >= PREVIEW_LINES) return true
-    }
-  }
-  return true
-}
-
-/**
- * Returns true if there are several runs, and each has exactly one file for each of its servers. A short
- * preview cannot tell, because a trace of a whole cluster may begin with many lines of one server.
- */
-const isPerServerSuite = async (runs: readonly NamedRun[]): Promise<boolean> => {
-  if (runs.length < 2) return false
-  for (const { run } of runs) {
-    if (E.isLeft(run) || run.right.files.length !== run.right.header.servers.length) return false
-    for (const file of run.right.files) if (!(await hasOnlyOwnLines(file))) return false
-  }
-  return true
-}
-
-const findRuns = async (
-  sources: readonly TraceSource[],
-  { oneRun, separateRuns }: GroupingOptions,
-  translations: Translations,
-): Promise<Grouped> => {
-  const files: Previewed[] = []
-  const previewAll = async (maxLines: number): Promise<readonly Previewed[]> => {
-    for (const [k, source] of sources.entries())
-      if (files[k]?.isTranslated !== true)
-        files[k] = await previewSource(source, maxLines, translations)
-    return files
-  }
-  const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
-  if (isSeparate) return E.right(asSeparateRuns(await previewAll(0)))
-  if (oneRun) return asOneRun(await previewAll(PREVIEW_LINES))
-  // Full previews would decode most of a large suite on one thread before any check starts.
-  const likely = detectRuns(await previewAll(SHORT_PREVIEW_LINES))
-  return E.isRight(likely) && (await isPerServerSuite(likely.right))
-    ? likely
-    : detectRuns(await previewAll(PREVIEW_LINES))
-}
-
 /**
  * Groups trace files into runs. Returns a problem if all files appear to belong to one run, but are
  * inconsistent with each other, or one of the run's files is missing or unreadable.
  */
 export const groupIntoRuns = async (
   sources: readonly TraceSource[],
-  options: GroupingOptions,
+  { oneRun, separateRuns }: GroupingOptions,
 ): Promise<Grouped> => {
   const translations = createTranslations()
+  const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
+  const files: Previewed[] = []
+  for (const source of sources) files.push(await previewSource(source, !isSeparate, translations))
   const withTranslations = ({ name, run }: NamedRun) => ({
     name,
     run: E.map(translations.addTo)(run),
   })
   return pipe(
-    await findRuns(sources, options, translations),
+    isSeparate ? E.right(asSeparateRuns(files)) : (oneRun ? asOneRun : detectRuns)(files),
     E.map((runs) => (runs.length === 1 ? runs.map(withTranslations) : runs)),
   )
 }

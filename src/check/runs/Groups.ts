@@ -5,12 +5,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { isObject } from '../../trace/Codec.ts'
 import { jsonValue } from '../../trace/Json.ts'
-import { linesOf, type Lines, type NumberedText } from '../../trace/Lines.ts'
-import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
+import type { NumberedText } from '../../trace/Lines.ts'
 import type { NamedRun } from './Grouping.ts'
 import { mapFiles, type RunFile, type RunFiles } from './PerServerRun.ts'
 import { leadingField } from './SharedFile.ts'
-import { filterLines, type InputProblem, type TraceSource } from './TraceSources.ts'
+import { filterLines, type InputProblem, textsOf, type TraceSource } from './TraceSources.ts'
 
 /** The number of Raft groups is limited because the result of every run stays in memory. */
 export const MAX_GROUPS = 1_000
@@ -46,10 +45,9 @@ const groupsIn = async (
   const groups = new Set<string>()
   for (const { source } of files) {
     const { file } = source
-    const opened = source.peek === undefined ? await source.open() : undefined
-    if (opened === undefined || E.isLeft(opened)) continue
+    if (source.peek !== undefined) continue
     let [count, hasGroups] = [0, false]
-    for await (const batch of linesOf(opened.right, MAX_LINE_LENGTH)) {
+    for await (const batch of textsOf(source)) {
       if (E.isLeft(batch) && hasGroups) return E.left({ file, ...batch.left })
       if (E.isLeft(batch)) break
       const found = batch.right.lines.flatMap(({ text }) => groupIn(text) ?? [])
@@ -61,12 +59,6 @@ const groupsIn = async (
     }
   }
   return E.right([...groups].toSorted(byName))
-}
-
-async function* linesIn({ open }: TraceSource): AsyncGenerator<Lines<NumberedText>, void> {
-  const opened = await open()
-  if (E.isLeft(opened)) yield opened
-  else yield* linesOf(opened.right, MAX_LINE_LENGTH)
 }
 
 /** The lines of one Raft group, or those without a group, such as the header. */
@@ -101,7 +93,7 @@ const sortLines = async (
   let size = 0
   const isKept = (group: string): boolean =>
     byName(group, first) >= 0 && (firstDropped === undefined || byName(group, firstDropped) < 0)
-  for await (const batch of linesIn(source)) {
+  for await (const batch of textsOf(source)) {
     if (E.isLeft(batch)) return nothing
     tornLine ??= batch.right.tornLine
     for (const { number, text } of batch.right.lines) {
@@ -154,7 +146,7 @@ export const createGroupSelector = (maxSize = MAX_KEPT_SIZE): SelectGroup => {
     }
     const lines = pass.linesOf(group)
     if (lines === undefined)
-      return yield* filterLines(linesIn(source), ({ text }) => (groupIn(text) ?? group) === group)
+      return yield* filterLines(textsOf(source), ({ text }) => (groupIn(text) ?? group) === group)
     for (let at = 0; at < lines.length; at += BATCH_LINES)
       yield E.right({ lines: lines.slice(at, at + BATCH_LINES) })
     if (pass.tornLine !== undefined) yield E.right({ lines: [], tornLine: pass.tornLine })

@@ -273,6 +273,8 @@ const MISLEADING: Readonly<Record<string, (server: string) => string>> = {
       new RegExp(`"server":(?!"${id}")`, 'g'),
       `"note":{"server":"${id}"},"\\u0073erver":`,
     ),
+  'follow a header whose format is not its first field': (id) =>
+    startingWith(id).replace('{', '{"implementation":{"name":"x"},'),
   'are the only ones without escapes': (id) =>
     startingWith(id).replaceAll(new RegExp(`"server":(?!"${id}")`, 'g'), '"\\u0073erver":'),
 }
