@@ -27,7 +27,7 @@ test("a wrong guess about the leader's log is inconclusive instead of a violatio
   )
   t.regex(
     explanation,
-    /conformance: inconclusive\n.*entries that a leader appended but did not log/,
+    /conformance: inconclusive \(suspected: [^]*entries that a leader appended but did not log/,
   )
 })
 
@@ -38,6 +38,6 @@ test('an election that depends on unlogged entries of an earlier term is inconcl
   )
   t.regex(
     explanation,
-    /conformance: inconclusive\n.*entries that a leader appended but did not log/,
+    /conformance: inconclusive \(suspected: [^]*entries that a leader appended but did not log/,
   )
 })

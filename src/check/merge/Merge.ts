@@ -336,7 +336,6 @@ const doubtAbout = ({ limits, forgotten, choices, ended }: MergeState, last: Che
       ? `reached the limit of ${limits.lines} lines of backtracking to identify received messages`
       : `reached the limit of ${limits.retries} backtracking attempts to identify received messages`,
     remedy: 'log every field of each message, or write a single trace file for all servers',
-    ...(last.divergence && { nearest: last.divergence }),
   }
 }
 
@@ -377,7 +376,9 @@ const handleFailure = (run: MergeState, strict: boolean): boolean => {
   }
   const doubt = isTolerated ? undefined : doubtAbout(run, last)
   const stop = doubt && { server: last.line.server, line: last.number, ...doubt }
-  const settled = stop ? { ...last, benign: [], suspicious: [], divergence: undefined, stop } : last
+  const settled = stop
+    ? { ...last, benign: [], suspicious: [], divergence: undefined, stop, suspected: last }
+    : last
   settleOn(run, { ...furthest, last: settled })
   return stop === undefined
 }

@@ -1,6 +1,5 @@
 /** The reasons why a trace can be inconclusive, each with its message and a suggested remedy. */
 import type { LineLocation } from '../../trace/RaftTrace.ts'
-import type { Divergence } from './Divergence.ts'
 import type { CheckLimits } from '../state/CheckerState.ts'
 
 interface InconclusiveMessage {
@@ -83,8 +82,6 @@ export interface SearchStop extends LineLocation {
   readonly reason: string
   /** The way to get a conclusive result, as an imperative clause. */
   readonly remedy: string
-  /** The deviation that came latest among the attempts to merge per-server trace files. */
-  readonly nearest?: Divergence
 }
 
 /** Describes a stop at `at`. `detail` is the server or field that the message names. */

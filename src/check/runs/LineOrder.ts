@@ -12,10 +12,13 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
 import { inWaitingOrder } from '../merge/WaitingOrder.ts'
+import { showsNoInput } from '../observed/LoggingProfile.ts'
 import { receivedBy } from '../search/Received.ts'
 import { type Examination, examine, type Feed, type FeedOptions, readRun } from './examine.ts'
 import { reliesOnOrder } from './MonitorPass.ts'
 import { mapFiles } from './PerServerRun.ts'
+import type { FileReader } from './RunReader.ts'
+import type { RunSearch } from './SearchRun.ts'
 import { createMessageBalance, createShownSends, mayAwaitWrite } from './ShownSends.ts'
 import type { Survey } from './Survey.ts'
 import { forScanning } from './TraceSources.ts'
@@ -69,8 +72,15 @@ const withoutOrder = ({ run: { header }, logsAllServers }: Survey): TraceHeader 
   }
 }
 
+/**
+ * Returns true if a line may receive a response without any sign of that. A line that names its action cannot be
+ * mistaken for another step, and holding it back would only take the order further from that of the file.
+ */
+const mayHideResponse = (line: TraceLine): boolean =>
+  showsNoInput(line) && line.state?.role !== 'Follower'
+
 /** Returns the lines that the trial must reach, and the first one if the order may be in doubt. */
-const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }: Examination) => {
+export const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }: Examination) => {
   const unsafe = safety.violations
     .filter(reliesOnOrder)
     .map(({ witness }) => witness.at(-1)?.line ?? 1)
@@ -82,6 +92,19 @@ const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }: Exami
     // A growing file cannot show that the whole run passes.
     doubted: isOpen && doubted < Infinity && !survey.run.files[0].source.peek ? doubted : undefined,
     mayAssumeSends: survey.run.header.order === undefined && unsafe.length === 0,
+  }
+}
+
+/** Returns a function that completes each line of a file for `inWaitingOrder`. It keeps the line as it was logged. */
+const waitingLinesOf = ({ next }: FileReader, { complete }: RunSearch) => {
+  const states = new Map<string, TraceLine['state']>()
+  return async () => {
+    const logged = await next()
+    if (logged === undefined) return undefined
+    const { line, number } = complete(logged)
+    const isSilent = mayHideResponse(line) && deepEqual(line.state, states.get(line.server))
+    states.set(line.server, line.state)
+    return { line, number, logged, isSilent }
   }
 }
 
@@ -99,15 +122,10 @@ interface OrderTrial {
  */
 export const tryWaitingOrder = async (
   survey: Survey,
-  {
-    suspects,
-    asWritten,
-  }: { readonly suspects: readonly Suspect[]; readonly asWritten: Examination },
-  options: FeedOptions,
+  { early, doubted, mayAssumeSends }: ReturnType<typeof goalsOf>,
+  { waitForMore, ...options }: FeedOptions,
   spend: () => boolean,
 ): Promise<OrderTrial> => {
-  const { header } = survey.run
-  const { early, doubted, mayAssumeSends } = goalsOf(survey, suspects, asWritten)
   if (early.size === 0 && doubted === undefined) return {}
   const shown = createShownSends()
   // A later line must show the send, or a follower that acknowledges before its write would look correct once the
@@ -115,50 +133,42 @@ export const tryWaitingOrder = async (
   const precedesSend = (checked: CheckedLine): boolean =>
     survey.groupedLines > 0 ||
     shown.follow(checked, 'sent') ||
-    (!mayAwaitWrite(header, checked.line) && (mayAssumeSends || shown.follow(checked, 'implied')))
+    (!mayAwaitWrite(survey.run.header, checked.line) &&
+      (mayAssumeSends || shown.follow(checked, 'implied')))
   let misplaced: LineLocation | undefined
   let [mayPass, hasPassed, hasStopped, isComplete] = [doubted !== undefined, false, false, false]
+  /** Takes each line in the new order, and returns true once the trial can find no more evidence. */
+  const until = (checked: CheckedLine, fails: boolean): boolean => {
+    const { line, number, stop } = checked
+    if (early.delete(number) && !fails && precedesSend(checked))
+      misplaced = { server: line.server, line: number }
+    shown.add(checked)
+    hasStopped = stop !== undefined
+    hasPassed ||= number === doubted && !fails
+    mayPass &&= hasPassed || !fails
+    return misplaced !== undefined || (!mayPass && early.size === 0) || !spend()
+  }
   const feed: Feed = (run, _options, monitor, search) =>
     readRun(run, {}, async ({ files: [file] }) => {
       if (search === undefined || file === undefined) return
-      const states = new Map<string, TraceLine['state']>()
-      const read = async () => {
-        const logged = await file.next()
-        if (logged === undefined) return undefined
-        const { line, number } = search.complete(logged)
-        const isUnchanged = deepEqual(line.state, states.get(line.server))
-        states.set(line.server, line.state)
-        return {
-          line,
-          number,
-          logged,
-          isSilent: isUnchanged && !line.message && line.state?.role !== 'Follower',
-        }
-      }
       const lines = inWaitingOrder(
-        read,
+        waitingLinesOf(file, search),
         ({ line }) => hasStopped || (spend() && search.matches(line)),
       )
       for await (const { line, number, logged } of lines) {
         monitor.add(file.source.file, logged)
         // A search that has passed the line in doubt and then reaches a limit has still found evidence.
-        if (hasStopped) continue
-        const { checked, fails } = search.check({ line, number })
-        if (early.delete(number) && !fails && precedesSend(checked))
-          misplaced = { server: line.server, line: number }
-        shown.add(checked)
-        hasStopped = checked.stop !== undefined
-        hasPassed ||= number === doubted && !fails
-        mayPass &&= hasPassed || !fails
-        if (misplaced ?? (!spend() || (!mayPass && (early.size === 0 || hasStopped)))) return
+        if (!search.addCompleted({ line, number }) && !(hasStopped && mayPass)) return
         await options.pause?.()
       }
-      isComplete = mayPass
+      isComplete = true
     })
-  const run = { ...mapFiles(survey.run, forScanning), header: withoutOrder(survey) }
   // In a growing file, the send may not have been written yet.
-  const { waitForMore, ...forPrefix } = options
   await waitForMore?.()
-  const examined = await examine(run, survey, forPrefix, feed)
-  return { misplaced, reordered: isComplete && E.isRight(examined) ? examined.right : undefined }
+  const run = { ...mapFiles(survey.run, forScanning), header: withoutOrder(survey) }
+  const examined = await examine(run, survey, { ...options, until }, feed)
+  return {
+    misplaced,
+    reordered: isComplete && mayPass && E.isRight(examined) ? examined.right : undefined,
+  }
 }

@@ -80,8 +80,8 @@ export interface RunSearch extends Pick<Checker, 'hold'> {
   readonly complete: (line: NumberedLine) => NumberedLine
   /** Returns true if a completed line would match now, at worst with benign deviations. */
   readonly matches: (line: TraceLine) => boolean
-  /** Checks a completed line, and tells whether it has a failing deviation or stops the search. */
-  readonly check: (line: NumberedLine) => { readonly checked: CheckedLine; readonly fails: boolean }
+  /** Like `add`, for a line that has been completed. */
+  readonly addCompleted: (line: NumberedLine) => boolean
   /** Merges and checks per-server logs. See `checkLogs`. */
   readonly merge: (
     logs: readonly ServerLog[],
@@ -175,7 +175,7 @@ export const createRunSearch = (
   const complete = ({ line, number }: NumberedLine) => ({ line: completeLine(line), number })
   let firstFailing: SearchFindings['firstFailing']
   let isOver = false
-  const onLine = (checked: CheckedLine): boolean => {
+  const onLine = (checked: CheckedLine): void => {
     const known = tally.failures().length
     const fails = tally.add(checked)
     const failures = fails ? tally.failures().slice(known) : []
@@ -185,7 +185,10 @@ export const createRunSearch = (
     omissions.add(checked, failures)
     details.add(checked, isFirstFailure)
     isOver ||= until?.(checked, fails) === true || tally.hasStopped()
-    return fails
+  }
+  const addCompleted = (line: NumberedLine): boolean => {
+    if (!isOver) onLine(checker.advance(line))
+    return !isOver
   }
   const forMerge = ({ server, next }: ServerLog): ServerLog => ({
     server,
@@ -197,21 +200,14 @@ export const createRunSearch = (
   return {
     hold: checker.hold,
     hasFailed: () => firstFailing !== undefined || tally.hasStopped(),
-    add: (line) => {
-      isOver ||= line.number > upTo
-      if (!isOver) onLine(checker.advance(complete(line)))
-      return !isOver
-    },
+    add: (line) => !isOver && line.number <= upTo && addCompleted(complete(line)),
     complete,
     matches: (line) =>
       (['nothing', 'benign'] as const).some((tolerates) => {
         const { explained, limitReached } = checker.lookAhead(line, tolerates)
         return explained && !limitReached
       }),
-    check: (line) => {
-      const checked = checker.advance(line)
-      return { checked, fails: onLine(checked) }
-    },
+    addCompleted,
     merge: (logs, waitForMore) =>
       checkLogs(checker, logs.map(forMerge), {
         onLine,

@@ -15,7 +15,7 @@ import {
   type FeedOptions,
   feedSearchOnly,
 } from './examine.ts'
-import { createSuspectTest, type Suspect, tryWaitingOrder } from './LineOrder.ts'
+import { createSuspectTest, goalsOf, type Suspect, tryWaitingOrder } from './LineOrder.ts'
 import { reliesOnOrder } from './MonitorPass.ts'
 import { mapFiles } from './PerServerRun.ts'
 import type { OptionReading, Reading } from './Readings.ts'
@@ -94,8 +94,9 @@ const checkWaiting = async (outcome: Outcome, { survey, options, spend }: Contex
   if (isUnordered(survey))
     return E.right({ ...outcome, misplaced: first && { server: first.server, line: first.line } })
   const collect = options.collect?.filter((detail) => detail === 'leadership') ?? []
+  const goals = goalsOf(survey, outcome.suspects, outcome.asWritten)
   const trial = { ...options, safetyOnly: false, collect }
-  const { misplaced, reordered } = await tryWaitingOrder(survey, outcome, trial, spend)
+  const { misplaced, reordered } = await tryWaitingOrder(survey, goals, trial, spend)
   // A run that fails in both orders more likely has a bug than a misplaced line. A violation that holds in every
   // order is still the better finding.
   const { firstFailing, omission } = reordered?.searched ?? {}
@@ -132,7 +133,7 @@ const checkPerServer = async (outcome: Outcome, { survey, options }: Context): C
 }
 
 const checkToEnd = async (outcome: Outcome, { survey, options }: Context): Checked =>
-  outcome.isCutShort
+  outcome.isCutShort && (outcome.reordered === undefined || options.explain !== undefined)
     ? pipe(
         await examine(survey.run, survey, options),
         E.map((examined) => ({ ...outcome, examined, isCutShort: false })),

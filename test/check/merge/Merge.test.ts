@@ -350,7 +350,7 @@ test('untried interleavings make a deviation inconclusive unless the deviation i
     merged({ header: { ...header, accept }, lines }, { limits: { ...mergeLimits, retries: 0 } })
   t.like(await accepting(), {
     conformance: 'inconclusive',
-    stop: { nearest: { server: 's2', line: 3 } },
+    suspectedDeviations: [{ divergence: { server: 's2', line: 3 } }],
   })
   t.like(await accepting('Restart.currentTerm-lower'), { conformance: 'inconclusive' })
   t.like(await accepting('Timeout.stepped-down-without-cause'), { conformance: 'inconclusive' })

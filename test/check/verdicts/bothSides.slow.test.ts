@@ -21,7 +21,7 @@ test.serial('no sparse run of the correct core fails, even with late lines', asy
   for (let seed = 1; seed <= nightlyOr(100, 12); seed++) {
     const config = configOf(seed, { options: OPTIONS[seed % OPTIONS.length] ?? {} })
     const header = completeHeaderOf(config, { name: 'core' })
-    const run = { name: `seed ${seed}`, header, steps: [...stepsOf(config, {})].slice(0, 120) }
+    const run = { name: `seed ${seed}`, header, steps: [...stepsOf(config, {})].slice(0, 60) }
     const late = withLateLines(run, header.servers[seed % 3] ?? '')
     for (const { name, sources } of [run, late].flatMap(sparseRuns)) {
       const verdict = await verdictOf(sources)

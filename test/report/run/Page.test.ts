@@ -342,19 +342,17 @@ test('the page for an inconclusive run shows the limit at the line that reached 
   )
 })
 
-test('the page for a merge that stopped shows the attempt that got furthest', (t) => {
+test('the page for a search that stopped shows the suspected deviation', (t) => {
   const { conformance } = FIGURE_8
-  const nearest = conformance?.deviations[0]?.divergence
-  if (conformance === undefined || nearest === undefined) throw new Error('expected a deviation')
-  const stop = { server: 's1', line: 7, reason: 'a limit', remedy: 'log more', nearest }
+  if (conformance === undefined) throw new Error('expected a deviation')
+  const stop = { server: 's1', line: 7, reason: 'a limit', remedy: 'log more' }
+  const suspected = { deviations: [], suspectedDeviations: conformance.deviations, stop }
   const page = pageOf({
     ...conforming,
-    conformance: { ...conformance, conformance: 'inconclusive', deviations: [], stop },
+    conformance: { ...conformance, conformance: 'inconclusive', ...suspected },
   })
-  t.regex(
-    textsOf(page, 'reason').join(),
-    /got furthest.*TermAt\(i, N\) = currentTerm\[i\] is false/s,
-  )
+  t.regex(page, /<h3>conformance: inconclusive \(suspected: AdvanceCommitIndex/)
+  t.regex(textsOf(page, 'reason').join(), /TermAt\(i, N\) = currentTerm\[i\] is false.*log more/s)
 })
 
 test('a violation in the header is shown above the list of steps', async (t) => {
