@@ -42,7 +42,7 @@ export interface Blame {
 }
 
 /** Returns true if two partially logged messages agree on every field that both of them include. */
-export const messagesAgree = (sent: ObservedMessage, received: ObservedMessage): boolean =>
+const messagesAgree = (sent: ObservedMessage, received: ObservedMessage): boolean =>
   Object.entries(received).every(([field, value]) => {
     const given = Object.entries(sent).find(([name]) => name === field)
     return given === undefined || deepEqual(given[1], value)

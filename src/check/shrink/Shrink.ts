@@ -6,7 +6,6 @@
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { Checker } from '../Checker.ts'
 import { createTally } from '../ConformanceResult.ts'
-import { causalPast } from './CausalPast.ts'
 import { headerFrom } from './Cut.ts'
 
 export interface ShrinkLimits {
@@ -91,8 +90,7 @@ export const shrink = (
     }
     return false
   }
-  const past = { header: trace.header, lines: causalPast(trace.lines) }
-  const reproducer = [...suffixesOf(newChecker, trace), past, trace].find(stillDeviates)
+  const reproducer = [...suffixesOf(newChecker, trace), trace].find(stillDeviates)
   if (reproducer === undefined && left > 0) return undefined
   const { header, lines } = reproducer ?? trace
   let kept = lines

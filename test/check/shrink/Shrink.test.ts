@@ -1,7 +1,6 @@
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
-import { causalPast } from '../../../src/check/shrink/CausalPast.ts'
 import { shrink } from '../../../src/check/shrink/Shrink.ts'
 import { defaultConfig, type SimulationConfig } from '../../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../../src/sim/Simulation.ts'
@@ -23,23 +22,6 @@ const targetOf = ({ checked }: FirstFinding) => ({
   name:
     checked?.divergence?.unexplained[0]?.name ?? checked?.suspicious[0] ?? checked?.benign[0] ?? '',
   strict: true,
-})
-
-test('the causal past includes the lines that lead to a received message and no unrelated lines', (t) => {
-  const request = { type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 } as const
-  const requests: TraceLine = { server: 's1', action: 'RequestVote', sent: [request] }
-  const receives: TraceLine = { server: 's2', message: request }
-  const [first, other, again] = [campaigns('s1'), campaigns('s3'), campaigns('s1')]
-  t.deepEqual(causalPast([first, other, requests, again, receives]), [first, requests, receives])
-  t.deepEqual(causalPast([first, other]), [other])
-})
-
-test('the causal past includes every possible sender if sends or sources are not logged', (t) => {
-  const silent: TraceLine = { server: 's1' }
-  const receives: TraceLine = { server: 's2', message: { source: 's1' } }
-  const unknown: TraceLine = { server: 's2', action: 'HandleRequestVoteRequest' }
-  t.deepEqual(causalPast([silent, campaigns('s3'), receives]), [silent, receives])
-  t.deepEqual(causalPast([silent, campaigns('s3'), unknown]), [silent, campaigns('s3'), unknown])
 })
 
 test('a shrunk trace deviates at its last line for the same reason as the original', async (t) => {
