@@ -3,6 +3,7 @@
  * specification has no variable for a waiting request, so the checker remembers the requests itself.
  */
 import deepEqual from 'deep-eql'
+import { CHANGE_ACTIONS } from '../../progress/Reconfiguration.ts'
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -27,14 +28,6 @@ import {
   without,
 } from './Entries.ts'
 import { hasRole, type PartialStep, viewAtStart, type WaitingChange } from './Step.ts'
-
-const REQUESTS: readonly ActionName[] = [
-  'AddServer',
-  'RemoveServer',
-  'AddLearner',
-  'RemoveLearner',
-  'ChangeConfiguration',
-]
 
 /** The number of waiting requests kept per server. A rejected request looks the same, and never ends. */
 const MAX_WAITING = 16
@@ -83,7 +76,7 @@ const withoutEnded = (step: PartialStep, waiting: readonly WaitingChange[]) => {
 export const waitingAfter = (step: PartialStep, postponedAt: number | undefined) => {
   const { context, line } = step
   const waiting = withoutEnded(step, context.waitingChanges.get(line.server) ?? [])
-  const action = namesOf(line).find((name) => REQUESTS.includes(name))
+  const action = namesOf(line).find((name) => CHANGE_ACTIONS.includes(name))
   if (postponedAt === undefined || action === undefined) return waiting
   const { args } = line
   // A client that retries a rejected request still asks for only one change.

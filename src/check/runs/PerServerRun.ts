@@ -160,15 +160,6 @@ const collectInitialStates = (
   return E.right(declared)
 }
 
-/** Returns the header with its `initial` field set to the states collected from all files. */
-const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader =>
-  declared.size === 0
-    ? header
-    : {
-        ...header,
-        initial: Object.fromEntries(Array.from(declared, ([id, { state }]) => [id, state])),
-      }
-
 /**
  * Adds the servers of all files to each header, provided that all headers state their initial voters. A
  * server then needs to list only the ids that it has heard of. Without `initialVoters`, `servers` defines
@@ -253,11 +244,13 @@ export const combineIntoRun = (
     })
   const assigned = assignServers([first, ...others])
   if (E.isLeft(assigned)) return assigned
+  const initial = Array.from(declared.right, ([id, { state }]) => [id, state] as const)
   const accept = files.flatMap(({ header }) => header.accept ?? [])
   const waive = files.flatMap(({ header }) => header.waive ?? [])
   return E.right({
     header: {
-      ...withInitial(first.header, declared.right),
+      ...first.header,
+      ...(initial.length > 0 && { initial: Object.fromEntries(initial) }),
       ...(accept.length > 0 && { accept }),
       ...(waive.length > 0 && { waive }),
     },

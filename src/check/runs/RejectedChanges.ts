@@ -10,13 +10,9 @@ import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { correctEtcdLogs } from './EtcdLogs.ts'
 import type { Doubt } from '../ConformanceResult.ts'
+import { observedRanges } from '../observed/Commands.ts'
 import { mapFiles, type RunFiles } from './PerServerRun.ts'
-import {
-  entriesIn,
-  type LoggedRejection,
-  matchRejections,
-  requestsChange,
-} from './RejectedEntries.ts'
+import { type LoggedRejection, matchRejections, requestsChange } from './RejectedEntries.ts'
 import { type InputProblem, scanLines } from './TraceSources.ts'
 
 const COMMAND = 'rejected membership change'
@@ -65,15 +61,15 @@ const correctState = (rejections: Rejections, state: ObservedState): ObservedSta
 }
 
 /** Returns true if the latest configuration entry that a state shows is a rejected change. */
-const endsWithRejection = (rejections: Rejections, state: ObservedState = {}): boolean => {
-  const { from, entries } = entriesIn(state)
+const endsWithRejection = (rejections: Rejections, { server, state = {} }: TraceLine): boolean => {
+  const { before = 0, entries = [] } = observedRanges({ server, state }, 0).at(-1) ?? {}
   const k = entries.findLastIndex(({ configuration }) => configuration !== undefined)
-  return k >= 0 && rejections.has(from + k, entries[k]?.term)
+  return k >= 0 && rejections.has(before + 1 + k, entries[k]?.term)
 }
 
 /** Replaces the action that appends a rejected change. */
 const correctAction = (rejections: Rejections, line: TraceLine): TraceLine => {
-  if (!requestsChange(line) || !endsWithRejection(rejections, line.state)) return line
+  if (!requestsChange(line) || !endsWithRejection(rejections, line)) return line
   const { args: _args, actions, ...rest } = line
   return actions === undefined
     ? { ...rest, action: 'ClientRequest' }

@@ -4,36 +4,26 @@ import { CHANGE_ACTIONS } from '../../progress/Reconfiguration.ts'
 import type { Index } from '../../raft/Scalars.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { showsMembershipChange } from '../../trace/InferredOptions.ts'
-import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
+import type { ObservedEntry } from '../../trace/Observed.ts'
 import { namesOf, type RejectedChange, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { Doubt } from '../ConformanceResult.ts'
+import { entriesAt, observedRanges } from '../observed/Commands.ts'
 import type { RunFiles } from './PerServerRun.ts'
 import { type InputProblem, scanLines } from './TraceSources.ts'
 
 export type LoggedRejection = RejectedChange & TraceLocation
 
-/** Consecutive entries, starting at index `from`. */
-type EntryRange = NonNullable<ObservedState['logTail']>
-
-/** Returns the end of the log that a state shows. */
-export const entriesIn = ({ logTail, log = [], snapshot }: ObservedState = {}): EntryRange =>
-  logTail ?? { from: (snapshot?.lastIncludedIndex ?? 0) + 1, entries: log }
-
 export const requestsChange = (line: TraceLine): boolean =>
   namesOf(line).some((name) => CHANGE_ACTIONS.includes(name))
 
-const termAt = (from: Index | undefined, term: number | undefined): readonly EntryRange[] =>
-  from === undefined || term === undefined ? [] : [{ from, entries: [{ term }] }]
+const termAt = (index: Index | undefined, term: number | undefined) =>
+  index === undefined || term === undefined ? [] : [{ before: index - 1, entries: [{ term }] }]
 
-const carriedBy = ({ prevLogIndex, prevLogTerm, entries = [] }: ObservedMessage = {}) =>
-  prevLogIndex === undefined
-    ? []
-    : [...termAt(prevLogIndex, prevLogTerm), { from: prevLogIndex + 1, entries }]
-
-const rangesOn = ({ state, message, sent = [] }: TraceLine): readonly EntryRange[] => [
-  entriesIn(state),
-  ...termAt(state?.lastLogIndex, state?.lastLogTerm),
-  ...[message, ...sent].flatMap(carriedBy),
+/** Returns the entries that a line shows, including those of which it shows only the term. */
+const rangesOn = (line: TraceLine) => [
+  ...observedRanges(line, 0),
+  ...termAt(line.state?.lastLogIndex, line.state?.lastLogTerm),
+  ...[line.message, ...(line.sent ?? [])].flatMap((m) => termAt(m?.prevLogIndex, m?.prevLogTerm)),
 ]
 
 /** The facts about the entries at the index of a rejection. */
@@ -47,21 +37,21 @@ interface Evidence {
   readonly terms: Set<number | undefined>
 }
 
-const noteEntry = (evidence: Evidence, entry: ObservedEntry, isLeaderLog: boolean): void => {
-  evidence.terms.add(entry.term)
-  if (entry.term !== evidence.rejection.term) return
-  evidence.isCommand ||= entry.value !== undefined
-  evidence.isChange ||= entry.configuration !== undefined
-  evidence.isAppended ||= isLeaderLog && entry.configuration !== undefined
-}
-
 const noteLine = (evidence: readonly Evidence[], line: TraceLine): void => {
-  const isLeader = line.state?.role === 'Leader' || requestsChange(line)
-  for (const [k, { from, entries }] of rangesOn(line).entries())
-    for (const each of evidence) {
-      const entry = entries[each.rejection.index - from]
-      if (entry !== undefined) noteEntry(each, entry, isLeader && k === 0)
+  const { server, state = {} } = line
+  const isLeader = state.role === 'Leader' || requestsChange(line)
+  const ranges = rangesOn(line)
+  const leaderLog = isLeader ? observedRanges({ server, state }, 0) : []
+  for (const each of evidence) {
+    const { index, term } = each.rejection
+    const isChange = (it: ObservedEntry) => it.term === term && it.configuration !== undefined
+    for (const entry of entriesAt(ranges, index)) {
+      each.terms.add(entry.term)
+      each.isCommand ||= entry.term === term && entry.value !== undefined
+      each.isChange ||= isChange(entry)
     }
+    each.isAppended ||= entriesAt(leaderLog, index).some(isChange)
+  }
 }
 
 const showElement = ({ index, term }: RejectedChange): string =>

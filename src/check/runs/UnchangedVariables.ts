@@ -8,6 +8,7 @@ import { INITIAL_STATE } from '../../safety/MonitorState.ts'
 import { mayHideChanges } from '../../safety/MonitoredStep.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
+import { PER_PEER } from '../../trace/UnusedValues.ts'
 import { roleVariables } from '../../trace/Variables.ts'
 import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
 import { receivedBy } from '../search/Received.ts'
@@ -18,11 +19,7 @@ const ROLE_FIELDS: ReadonlySet<string> = new Set(
 )
 
 /** A line may show these for only some of the peers. */
-const PER_PEER_FIELDS: ReadonlySet<string> = new Set(
-  Object.entries(roleVariables.Leader).flatMap(([name, { kind }]) =>
-    kind === 'perPeer' ? [name] : [],
-  ),
-)
+const PER_PEER_FIELDS: ReadonlySet<string> = new Set(PER_PEER)
 
 /** Returns true if a restart cannot change a variable. The configuration follows the log or lastApplied. */
 const survivesRestart = ({ options = [] }: TraceHeader, name: string): boolean =>

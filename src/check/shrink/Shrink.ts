@@ -15,14 +15,14 @@ export interface ShrinkLimits {
 
 export const shrinkLimits: ShrinkLimits = { checked: 200_000 }
 
-export interface ShrinkResult {
-  /**
-   * The header of the minimized trace. If the start of a long trace was cut off, it gives each
-   * server's state at the cut.
-   */
+/** A trace whose last line deviates. */
+interface DeviatingTrace {
+  /** If the start of a long trace was cut off, the header gives each server's state at the cut. */
   readonly header: TraceHeader
-  /** The lines of the minimized trace, ending with the deviating line. */
   readonly lines: readonly TraceLine[]
+}
+
+export interface ShrinkResult extends DeviatingTrace {
   /** True if shrinking stopped early, so that the result may not be minimal. */
   readonly limitReached: boolean
 }
@@ -32,12 +32,6 @@ function* removalRanges(length: () => number): Iterable<readonly [from: number, 
   for (let size = Math.ceil(length() / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2))
     for (let to = length(); to > 0; to = Math.min(to - size, length()))
       yield [Math.max(0, to - size), to]
-}
-
-/** A trace whose last line deviates. */
-interface DeviatingTrace {
-  readonly header: TraceHeader
-  readonly lines: readonly TraceLine[]
 }
 
 /** For a trace with more lines than this, shrinking first tries the suffix lengths below. */
