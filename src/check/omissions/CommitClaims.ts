@@ -49,7 +49,8 @@ export const createCommitClaims = (): CommitClaims => {
   return {
     add: (checked) => {
       const { line, nodes, suspicious, divergence } = checked
-      const { server } = line
+      const { server, state } = line
+      if (state?.commitIndex !== undefined) return
       const actions = namesOf(line)
       if (actions.includes('TakeSnapshot')) snapshots.set(server, (snapshots.get(server) ?? 0) + 1)
       const symptoms = divergence && [...suspicious, ...divergence.unexplained.map(symptomOf)]

@@ -64,7 +64,7 @@ const noteAcknowledgment = (history: ServerHistory, line: TraceLine): void => {
 
 /** Adds a line to the history of its server. */
 export const extendHistory = (histories: ServerHistories, { line, nodes }: CheckedLine): void => {
-  const { server, state, message } = line
+  const { server, state = {}, message = {} } = line
   const history: ServerHistory = histories.get(server) ?? { sentFields: {}, responses: new Map() }
   histories.set(server, history)
   const names = namesOf(line)
@@ -74,15 +74,14 @@ export const extendHistory = (histories: ServerHistories, { line, nodes }: Check
     names.length === 0 &&
     nodes.length > 0 &&
     nodes.every(({ actions }) => actions.includes('Restart'))
-  history.hasReceivedBatch ||= (message?.entries?.length ?? 0) > 1
+  history.hasReceivedBatch ||= (message.entries?.length ?? 0) > 1
   history.sentFields = commonFields(history.sentFields, line)
-  history.omitsPosition ||=
-    state?.role === undefined ||
-    state.currentTerm === undefined ||
-    observedLastIndex(state) === undefined
-  if (state?.role === 'Leader') history.leading = line
+  history.omitsPosition ||= [state.role, state.currentTerm, observedLastIndex(state)].includes(
+    undefined,
+  )
+  if (state.role === 'Leader') history.leading = line
   else noteAcknowledgment(history, line)
   const { type, source = '' } = receivedBy(line) ?? {}
-  if (type === 'AppendEntriesResponse' && message?.success !== false)
+  if (type === 'AppendEntriesResponse' && message.success !== false)
     history.responses.set(source, histories.get(source)?.acknowledged)
 }

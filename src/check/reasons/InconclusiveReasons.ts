@@ -76,6 +76,10 @@ const inconclusiveReasons = {
 
 export type InconclusiveReason = keyof typeof inconclusiveReasons
 
+/** Returns true if the line was too large to search, so that its closest valid step would be too costly as well. */
+export const isLimit = (reason: InconclusiveReason): boolean =>
+  !['commandWithoutIndex', 'preTraceMessage', 'preTraceSnapshot', 'guessedEntry'].includes(reason)
+
 /** The line at which the search stopped. Later lines were not checked for conformance. */
 export interface SearchStop extends LineLocation {
   /** The limit that was reached or the information that is missing, as a clause. */

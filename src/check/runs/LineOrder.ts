@@ -43,14 +43,17 @@ const leavesOrderOpen = ({ run, logsMessages, logsSends }: Survey, line?: TraceL
 export const createSuspectTest = (survey: Survey) => {
   const { header } = survey.run
   const exceedsSends = createMessageBalance()
-  return ({ line, number, divergence, stop }: CheckedLine, fails: boolean): Suspect | undefined => {
+  return (
+    { line, number, divergence, stop, suspected }: CheckedLine,
+    fails: boolean,
+  ): Suspect | undefined => {
     // A duplicate also exceeds the count, so the count cannot disprove an order that the header declares.
     const isSurplus = header.order === undefined && exceedsSends(line)
     if (!fails) return undefined
     // The search also stops at a message that may have been sent before the trace began.
-    const isUnsent = stop
-      ? line.message !== undefined && header.inFlight !== 'unknown'
-      : divergence?.reasons.some(({ _tag }) => _tag === 'NeverSent') === true
+    const { reasons = [] } =
+      (header.inFlight === 'unknown' ? undefined : suspected?.divergence) ?? divergence ?? {}
+    const isUnsent = reasons.some(({ _tag }) => _tag === 'NeverSent')
     // In a grouped file, even a line that names no message may precede the step that caused it.
     const isEarly =
       isSurplus || isUnsent || survey.groupedLines > 0 || header.order === 'per-server'

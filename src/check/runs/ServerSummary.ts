@@ -59,6 +59,8 @@ const isLocal = (line: TraceLine): boolean => {
   return !mayReceive && line.message === undefined && (line.sent ?? []).length === 0
 }
 
+const POSITIONS = ['lastLogIndex', 'lastLogTerm', 'commitIndex', 'lastApplied']
+
 export const extendSummary = (summary: ServerSummary, line: TraceLine, number: number): void => {
   const { state = {}, sent = [] } = line
   const { currentTerm = summary.term, role } = state
@@ -76,11 +78,7 @@ export const extendSummary = (summary: ServerSummary, line: TraceLine, number: n
   summary.configuration = state.configuration ?? summary.configuration
   summary.lastIndex =
     observedLastIndex(state, summary.snapshot?.lastIncludedIndex) ?? summary.lastIndex
-  if (
-    (state.lastLogIndex ?? state.lastLogTerm ?? state.commitIndex ?? state.lastApplied) !==
-    undefined
-  )
-    summary.firstPosition ??= state
+  if (POSITIONS.some((field) => field in state)) summary.firstPosition ??= state
   summary.hasBeenPreCandidate ||= role === 'PreCandidate'
   summary.hasExchangedMessage ||= !isLocal(line)
   if (role === 'Leader') summary.ledTerm = currentTerm

@@ -73,9 +73,8 @@ const scan = async ({ header, files }: RunFiles) => {
       if (knowsFields && !isGrouped && inferred === undefined) break
     }
   const groupedLines = isGrouped && seen.size > 1 ? lines : 0
-  const options = withDeclaredMembership(header.options ?? inferred?.names() ?? [], header)
   return {
-    options,
+    inferred,
     logged,
     logsMessages,
     logsSends,
@@ -92,7 +91,8 @@ export const surveyRun = async (
   const corrected = await withRejectedChanges(await withShortFilesDecoded(given))
   if (E.isLeft(corrected)) return corrected
   const { run, obstacle } = corrected.right
-  const { options, ...facts } = await scan(run)
+  const { inferred, ...facts } = await scan(run)
+  const options = withDeclaredMembership(inferred?.names() ?? run.header.options ?? [], run.header)
   const accept = [...new Set([...(run.header.accept ?? []), ...(names.accept ?? [])])]
   const waive = [...new Set([...(run.header.waive ?? []), ...(names.waive ?? [])])]
   const header = {
