@@ -14,6 +14,8 @@ const RETRY_INTERVAL = 32
 interface WaitingLine extends NumberedLine {
   /** True if the line may receive a response without showing it. It would match too early, so it waits for a while. */
   readonly isSilent: boolean
+  /** True if no earlier line of the file can have sent the line's message. */
+  readonly isUnsent: boolean
 }
 
 interface Waiting<Line extends WaitingLine> {
@@ -27,7 +29,7 @@ const isDue = ({ waited, next }: Waiting<WaitingLine>): boolean =>
 
 /**
  * Yields the lines in the new order. The caller must check each one before it takes the next. If no server's
- * next line matches, the earliest of them comes first.
+ * next line matches, the earliest one that lacks no message comes first, because it may send another's message.
  *
  * @param read returns the next line of the file
  */
@@ -49,7 +51,10 @@ export async function* inWaitingOrder<Line extends WaitingLine>(
     const [earliest] = heads
     if (earliest === undefined) return
     const inTurn = [...heads.filter(isDue), ...heads.filter((each) => !isDue(each))]
-    const head = inTurn.find(({ next }) => matches(next)) ?? earliest
+    const head =
+      inTurn.find(({ next }) => matches(next)) ??
+      heads.find(({ next }) => !next.isUnsent) ??
+      earliest
     for (const passed of heads.slice(0, heads.indexOf(head))) passed.waited++
     queues.get(head.next.line.server)?.shift()
     yield head.next

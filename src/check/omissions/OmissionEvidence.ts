@@ -168,10 +168,17 @@ export const showsAppliedSnapshot = (evidence: OmissionEvidence): boolean => {
   return (snapshot?.lastIncludedIndex ?? Infinity) <= lastApplied
 }
 
-/** Returns true if the line's log ends with an entry that the leader of the entry's term has never had. */
+/** Returns true if the line's log ends with an entry that the leader that must have sent it has never had. */
 export const showsInventedEntry = (evidence: OmissionEvidence): boolean => {
-  const { state = {} } = evidence.line
-  const term = state.lastLogTerm ?? (state.logTail?.entries ?? state.log)?.at(-1)?.term
-  const leader = term === undefined ? undefined : leaderOf(evidence, term)
-  return (observedLastIndex(state) ?? 0) > (observedLastIndex(leader) ?? Infinity)
+  const {
+    line: { state = {} },
+    before,
+  } = evidence
+  const index = observedLastIndex(state) ?? 0
+  const lastTerm = state.lastLogTerm ?? (state.logTail?.entries ?? state.log)?.at(-1)?.term
+  const grows = before().every((view) => lastIndex(view) < index)
+  return [lastTerm, grows ? state.currentTerm : undefined].some(
+    (term) =>
+      term !== undefined && index > (observedLastIndex(leaderOf(evidence, term)) ?? Infinity),
+  )
 }

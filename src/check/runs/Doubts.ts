@@ -58,14 +58,19 @@ const withDoubt = (
 /** Returns the fields that would settle the order of lines, as the object of "Log ...". */
 const orderFields = ({ logsMessages, logsSends, run }: Survey): string => {
   const fields = [...(logsMessages ? [] : ['"message"']), ...(logsSends ? [] : ['"sent"'])]
-  const order = ', or declare the true "order" ("causal" or "per-server")'
+  const order = ', or declare "order":"causal" if the lines are in order and "per-server" if not'
   return fields.join(' and ') + (run.header.order === undefined ? order : '')
 }
 
 const safetyOf = (survey: Survey, { asWritten, examined, misplaced, reordered }: Outcome) => {
   const inFileOrder = asWritten.safety
   if (reordered !== undefined) {
-    const suspected = firstViolation(inFileOrder, survey.policy)
+    const isAvoided = ({ message }: SafetyViolation): boolean =>
+      reordered.safety.violations.every((each) => each.message !== message)
+    const suspected = firstViolation(
+      { violations: inFileOrder.violations.filter(isAvoided) },
+      survey.policy,
+    )
     return withSuspected(reordered.safety, suspected, orderFields(survey))
   }
   // One misplaced line disproves a declared real-time order, but does not show that a read was fresh.
@@ -77,11 +82,14 @@ const safetyOf = (survey: Survey, { asWritten, examined, misplaced, reordered }:
 
 const conformanceOf = (survey: Survey, { asWritten, examined, reordered }: Outcome) => {
   const { run, searched, obstacle } = examined
-  const order = reordered && {
-    line: 1,
-    reason: 'the lines may be out of order, and this one matches in another order',
-    remedy: `log ${orderFields(survey)}`,
-  }
+  const order =
+    reordered === examined
+      ? undefined
+      : reordered && {
+          line: 1,
+          reason: 'the lines may be out of order, and this one matches in another order',
+          remedy: `log ${orderFields(survey)}`,
+        }
   const doubts = [
     missingLines(run.header, asWritten.skipped) ?? survey.obstacle ?? obstacle,
     order,
@@ -89,6 +97,7 @@ const conformanceOf = (survey: Survey, { asWritten, examined, reordered }: Outco
   ].filter((doubt) => doubt !== undefined)
   const isOrdered = run.files.length === 1 && run.header.order !== 'per-server'
   return (
+    asWritten.searched &&
     searched &&
     doubts.reduce(
       (result, doubt) => withDoubt(result, doubt, isOrdered, survey.policy.strict),

@@ -25,7 +25,9 @@ import { forScanning } from './TraceSources.ts'
 
 /** A line that fails in the order of the file, and may be misplaced. */
 export interface Suspect extends LineLocation {
-  /** True if the order is disproved once the line matches, because no earlier line can have sent its message. */
+  /** True if no earlier line can have sent its message. */
+  readonly isUnsent: boolean
+  /** True if the order is disproved once the line matches. */
   readonly isEarly: boolean
   /**
    * True if no later line can prove that the line is misplaced. A bug, such as an early commit or an entry that a
@@ -58,7 +60,9 @@ export const createSuspectTest = (survey: Survey) => {
     const isEarly =
       isSurplus || isUnsent || survey.groupedLines > 0 || header.order === 'per-server'
     const isOpen = stop === undefined && leavesOrderOpen(survey, line)
-    return isEarly || isOpen ? { server: line.server, line: number, isEarly, isOpen } : undefined
+    return isEarly || isOpen
+      ? { server: line.server, line: number, isUnsent, isEarly, isOpen }
+      : undefined
   }
 }
 
@@ -92,6 +96,7 @@ export const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }
   const doubted = Math.min(first?.line ?? Infinity, ...unsafe)
   return {
     early: new Set(suspects.filter(({ isEarly }) => isEarly).map(({ line }) => line)),
+    unsent: new Set(suspects.filter(({ isUnsent }) => isUnsent).map(({ line }) => line)),
     // A growing file cannot show that the whole run passes.
     doubted: isOpen && doubted < Infinity && !survey.run.files[0].source.peek ? doubted : undefined,
     mayAssumeSends: survey.run.header.order === undefined && unsafe.length === 0,
@@ -99,7 +104,11 @@ export const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }
 }
 
 /** Returns a function that completes each line of a file for `inWaitingOrder`. It keeps the line as it was logged. */
-const waitingLinesOf = ({ next }: FileReader, { complete }: RunSearch) => {
+const waitingLinesOf = (
+  { next }: FileReader,
+  { complete }: RunSearch,
+  unsent: ReadonlySet<number>,
+) => {
   const states = new Map<string, TraceLine['state']>()
   return async () => {
     const logged = await next()
@@ -107,7 +116,7 @@ const waitingLinesOf = ({ next }: FileReader, { complete }: RunSearch) => {
     const { line, number } = complete(logged)
     const isSilent = mayHideResponse(line) && deepEqual(line.state, states.get(line.server))
     states.set(line.server, line.state)
-    return { line, number, logged, isSilent }
+    return { line, number, logged, isSilent, isUnsent: unsent.has(number) }
   }
 }
 
@@ -125,7 +134,7 @@ interface OrderTrial {
  */
 export const tryWaitingOrder = async (
   survey: Survey,
-  { early, doubted, mayAssumeSends }: ReturnType<typeof goalsOf>,
+  { early, unsent, doubted, mayAssumeSends }: ReturnType<typeof goalsOf>,
   { waitForMore, ...options }: FeedOptions,
   spend: () => boolean,
 ): Promise<OrderTrial> => {
@@ -155,7 +164,7 @@ export const tryWaitingOrder = async (
     readRun(run, {}, async ({ files: [file] }) => {
       if (search === undefined || file === undefined) return
       const lines = inWaitingOrder(
-        waitingLinesOf(file, search),
+        waitingLinesOf(file, search, unsent),
         ({ line }) => hasStopped || (spend() && search.matches(line)),
       )
       for await (const { line, number, logged } of lines) {

@@ -81,7 +81,8 @@ const searchForSuspects = async (outcome: Outcome, { survey, options }: Context)
     .filter(reliesOnOrder)
     .flatMap(({ witness }) => witness)
   if (!options.safetyOnly || evidence.length === 0) return E.right(outcome)
-  const upTo = Math.max(...evidence.map(({ line }) => line))
+  // In a grouped file, the line that disproves the order can come after the violation.
+  const upTo = survey.groupedLines > 0 ? Infinity : Math.max(...evidence.map(({ line }) => line))
   const prefix = { ...survey, run: mapFiles(survey.run, forScanning) }
   return pipe(
     await checkAsWritten(prefix, { ...options, safetyOnly: false, upTo }, feedSearchOnly),
@@ -93,20 +94,22 @@ const checkWaiting = async (outcome: Outcome, { survey, options, spend }: Contex
   const [first] = outcome.suspects
   if (isUnordered(survey))
     return E.right({ ...outcome, misplaced: first && { server: first.server, line: first.line } })
-  const collect = options.collect?.filter((detail) => detail === 'leadership') ?? []
   const goals = goalsOf(survey, outcome.suspects, outcome.asWritten)
-  const trial = { ...options, safetyOnly: false, collect }
+  const trial = { ...options, safetyOnly: false }
   const { misplaced, reordered } = await tryWaitingOrder(survey, goals, trial, spend)
-  // A run that fails in both orders more likely has a bug than a misplaced line. A violation that holds in every
-  // order is still the better finding.
-  const { firstFailing, omission } = reordered?.searched ?? {}
-  const fails = firstFailing !== undefined && omission === undefined
-  if (!reordered || options.upTo || (fails && !firstViolation(reordered.safety, survey.policy)))
+  if (reordered === undefined || options.upTo !== undefined)
     return E.right({ ...outcome, misplaced })
+  const replaced = { ...outcome, examined: reordered, isCutShort: false }
+  const failing = reordered.searched?.firstFailing
   // Whether a line is misplaced or premature does not matter to the analysis of leadership.
-  return collect.length > 0
-    ? E.right({ ...outcome, examined: reordered, isCutShort: false })
-    : E.right({ ...outcome, reordered })
+  if (failing === undefined)
+    return E.right(options.collect?.includes('leadership') ? replaced : { ...outcome, reordered })
+  // A line that fails in both orders is the better finding, and so is a violation that holds in every order.
+  // Any other failure may come from the reordering, which is then no evidence.
+  const isCertain =
+    outcome.suspects.some(({ line }) => line === failing.line) ||
+    firstViolation(reordered.safety, survey.policy)
+  return E.right(isCertain ? { ...replaced, reordered } : outcome)
 }
 
 const checkPerServer = async (outcome: Outcome, { survey, options }: Context): Checked => {

@@ -85,3 +85,23 @@ test('an omitted matchIndex excuses only a commit that the responses can have ac
   // Line 146 is the leader's only response from b, without which two of five servers have acknowledged.
   t.is((await checkedRunOf(trace.toSpliced(145, 1))).verdict, 'failed')
 })
+
+test('a follower that outgrows its leader fails even without lastLogTerm', async (t) => {
+  const text = caseNamed('duplicate-entry').replaceAll(/,"lastLogTerm":\d/g, '')
+  t.like(await checkTrace(text), { verdict: 'failed', line: 8 })
+})
+
+test('a bug in a file with late lines is blamed instead of the late lines', async (t) => {
+  const result = await checkTrace(caseNamed('late-lines-and-lost-log'))
+  t.like(result, { verdict: 'failed', safety: 'inconclusive', line: 28 })
+  t.regex(
+    result.explanation,
+    /^trace:28: conformance: deviates \(unexplained: Restart\.log-shorter/,
+  )
+})
+
+test('a grouped file has the same safety result with and without the search', async (t) => {
+  for (const name of ['grouped-half-quorum', 'grouped-late-responses'])
+    for (const safetyOnly of [false, true])
+      t.is((await checkTrace(caseNamed(name), { safetyOnly })).safety, 'no violation found', name)
+})

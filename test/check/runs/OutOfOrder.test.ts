@@ -188,7 +188,10 @@ test('a buffered trace of states is blamed only for what holds in every order', 
   for (const safetyOnly of [false, true]) {
     const { verdict, explanation } = await checkTrace(textOf(lines), { safetyOnly })
     t.is(verdict, 'inconclusive', explanation)
-    t.regex(explanation, /declare the true "order" \("causal" or "per-server"\)/)
+    t.regex(
+      explanation,
+      /declare "order":"causal" if the lines are in order and "per-server" if not/,
+    )
     t.regex(explanation, /:4: safety: inconclusive \(suspected: ElectionQuorum\)\n.*\n.*Evidence:/)
     t.notRegex(explanation, /Next:.*(voters|learners)/)
     const blamed = async (...more: readonly object[]) =>
@@ -235,7 +238,7 @@ test('an early quorum in a trace of states is inconclusive, and fails in a decla
         safetyOnly,
       })
       t.is(verdict, 'inconclusive', explanation)
-      t.regex(explanation, /Next: log "message" and "sent", or declare the true "order"/)
+      t.regex(explanation, /Next: log "message" and "sent", or declare "order"/)
       const declared = swapped(declaring(trace, { order: 'causal' }), line)
       t.is((await checkedRunOf(declared, { safetyOnly })).verdict, 'failed')
     }
