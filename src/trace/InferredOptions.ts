@@ -160,6 +160,8 @@ const createLateAcknowledgments = () => {
 export interface InferredOptions {
   readonly add: (line: TraceLine) => void
   readonly names: () => readonly OptionName[]
+  /** Returns true if only a late acknowledgment shows AsynchronousStorage, so that no line speaks of writes. */
+  readonly hidesWrites: () => boolean
 }
 
 /**
@@ -170,15 +172,22 @@ export const createInferredOptions = (membership?: TraceHeader['membership']): I
   const inferred = new Set<Evidence>()
   const lateNoOps = createLateNoOps()
   const lateAcknowledgments = createLateAcknowledgments()
+  // The option excludes late configurations, for which a header or a state is stronger evidence.
+  const showsLateWrites = (): boolean =>
+    lateAcknowledgments.isFound() &&
+    membership !== 'on-apply' &&
+    !inferred.has('ConfigurationAppliedLate')
   return {
     add: (line) => {
       lateNoOps.add(line)
       lateAcknowledgments.add(line)
-      if (lateAcknowledgments.isFound()) inferred.add('AsynchronousStorage')
       for (const option of inLine(line)) inferred.add(option)
     },
+    hidesWrites: () => showsLateWrites() && !normalize(inferred).includes('AsynchronousStorage'),
     names: () =>
-      normalize(inferred)
+      normalize(
+        showsLateWrites() ? inferred.union(new Set(['AsynchronousStorage'] as const)) : inferred,
+      )
         .filter((name) => name !== 'ConfigurationAppliedLate' || membership !== 'on-append')
         .filter((name) => name !== 'LeaderNoOp' || !lateNoOps.isFound()),
   }

@@ -1,12 +1,10 @@
 /** Lists the ways in which a trace can be read, other than as it is written. */
 import type { OptionName } from '../../raft/Constants.ts'
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
-import type { ObservedState } from '../../trace/Observed.ts'
 import { OPTIONS, type TraceHeader } from '../../trace/RaftTrace.ts'
 import { checkInitialStates } from '../../trace/Read.ts'
 import { DISABLED_BY_NO_VARIABLE, type SymptomPattern } from '../deviations/Symptoms.ts'
-import { observedLastIndex } from '../observed/Observation.ts'
-import type { Survey } from './Survey.ts'
+import { type Survey, withIdleDefaults } from './Survey.ts'
 
 export interface OptionReading {
   readonly _tag: 'WithOption'
@@ -57,32 +55,20 @@ const SYMPTOMS: Readonly<Partial<Record<OptionName, readonly SymptomPattern[]>>>
   ConfigurationAppliedLate: [{ field: 'configuration', direction: 'different' }],
 }
 
-const NO_READS: ObservedState = { readRound: 0, readIndex: 0, readAcks: [], leaseWindow: 'Closed' }
-
-/**
- * Adds the variables that an initial state needs with another option. The header had no reason to give them,
- * so the server starts with no write or read in progress.
- */
-const withIdleDefaults = (state: ObservedState): ObservedState => ({
-  durableIndex: observedLastIndex(state) ?? state.snapshot?.lastIncludedIndex ?? 0,
-  ...(state.role === 'Leader' && NO_READS),
-  ...state,
-})
-
 const isRuledOut = ({ membership }: TraceHeader, option: OptionName): boolean =>
   (option === 'ConfigurationAppliedLate' && membership === 'on-append') ||
   (option === 'SingleServerChanges' && membership === 'fixed')
 
 const optionReadings = (given: TraceHeader): readonly OptionReading[] => {
   const { options = [] } = given
-  const initial = Object.fromEntries(
-    Object.entries(given.initial ?? {}).map(([id, state]) => [id, withIdleDefaults(state)]),
-  )
   return OPTIONS.flatMap((option) => {
     const symptoms = SYMPTOMS[option]
     if (symptoms === undefined || options.includes(option) || isRuledOut(given, option)) return []
     const required = option === 'LeaseRead' ? (['CheckQuorum', 'ReadIndex'] as const) : []
-    const header = { ...given, initial, options: [...new Set([...options, ...required, option])] }
+    const header = {
+      ...withIdleDefaults(given),
+      options: [...new Set([...options, ...required, option])],
+    }
     const error = findOptionConflict(header.options) ?? checkInitialStates(header)
     return error === undefined ? [{ _tag: 'WithOption', option, header, symptoms } as const] : []
   })

@@ -1,5 +1,6 @@
 /** Reads the facts about a run that must be known before its first line is checked. */
 import * as E from 'fp-ts/lib/Either.js'
+import { map as mapRecord } from 'fp-ts/lib/ReadonlyRecord.js'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import {
   createLoggedFields,
@@ -8,9 +9,11 @@ import {
   noteFields,
 } from '../../safety/LoggedFields.ts'
 import { createInferredOptions, withDeclaredMembership } from '../../trace/InferredOptions.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { checkInitialStates } from '../../trace/Read.ts'
 import type { Doubt } from '../ConformanceResult.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
 import { type CheckPolicy, findPolicyError } from '../Verdict.ts'
 import { mapFiles, type RunFiles } from './PerServerRun.ts'
 import { withRejectedChanges } from './RejectedChanges.ts'
@@ -83,6 +86,21 @@ const scan = async ({ header, files }: RunFiles) => {
   }
 }
 
+const NO_READS: ObservedState = { readRound: 0, readIndex: 0, readAcks: [], leaseWindow: 'Closed' }
+
+/**
+ * Adds the variables that the initial states need with an option that the header does not list. It had no reason
+ * to give them, so each server starts with no write or read in progress.
+ */
+export const withIdleDefaults = (header: TraceHeader): TraceHeader => ({
+  ...header,
+  initial: mapRecord((state: ObservedState) => ({
+    durableIndex: observedLastIndex(state) ?? state.snapshot?.lastIncludedIndex ?? 0,
+    ...(state.role === 'Leader' && NO_READS),
+    ...state,
+  }))(header.initial ?? {}),
+})
+
 /** Surveys a run. Returns a problem if its header is invalid, or names a rejected change that it lacks. */
 export const surveyRun = async (
   given: RunFiles,
@@ -95,12 +113,13 @@ export const surveyRun = async (
   const options = withDeclaredMembership(inferred?.names() ?? run.header.options ?? [], run.header)
   const accept = [...new Set([...(run.header.accept ?? []), ...(names.accept ?? [])])]
   const waive = [...new Set([...(run.header.waive ?? []), ...(names.waive ?? [])])]
-  const header = {
+  const resolved = {
     ...run.header,
     ...(options.length > 0 && { options }),
     ...(accept.length > 0 && { accept }),
     ...(waive.length > 0 && { waive }),
   }
+  const header = inferred?.hidesWrites() ? withIdleDefaults(resolved) : resolved
   const message =
     findPolicyError(header) ?? checkInitialStates(header) ?? findHeaderContradiction(header)
   if (message !== undefined) return E.left({ file: run.files[0].source.file, line: 1, message })

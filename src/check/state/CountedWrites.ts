@@ -6,7 +6,7 @@
 import type { State } from '../../tla/Tla.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { durableLengthAt, firstPosition, storedFrom } from '../observed/PendingWrites.ts'
-import { lastIncluded, peerIndex } from '../observed/ServerView.ts'
+import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 import type { CheckContext } from '../search/CheckContext.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
@@ -46,15 +46,20 @@ export const completeCountedWrites = (checkerState: CheckerState, line: TraceLin
   if (!context.options.AsynchronousStorage || !showsDisk) return
   const i = context.vocabulary.server(line.server)
   const { interner } = context.vocabulary
-  const complete = (state: State): State => {
+  const complete = (state: State): readonly State[] => {
     const view = context.viewOf(state, i)
     const { stored } = view
     const counted = context.terms.get(i, view.currentTerm)?.counted ?? 0
+    // A line without an action may have been matched with a crash, which cannot have lost those entries.
+    if (lastIndex(view) < counted) return []
     const isDurable = (at: number) => lastIncluded(view) + durableLengthAt(stored, at) >= counted
     const position = firstPosition(1, stored.length, isDurable)
-    return position > 1
-      ? context.put(state, i, { stored: storedFrom(interner, stored, position) })
-      : state
+    return [
+      position > 1
+        ? context.put(state, i, { stored: storedFrom(interner, stored, position) })
+        : state,
+    ]
   }
-  context.undo.set(states, i, statesOf(checkerState, line.server).map(complete))
+  const completed = statesOf(checkerState, line.server).flatMap(complete)
+  if (completed.length > 0) context.undo.set(states, i, completed)
 }

@@ -105,3 +105,20 @@ test('a grouped file has the same safety result with and without the search', as
     for (const safetyOnly of [false, true])
       t.is((await checkTrace(caseNamed(name), { safetyOnly })).safety, 'no violation found', name)
 })
+
+test('a late acknowledgment does not excuse the loss of the acknowledged entries', async (t) => {
+  const result = await checkTrace(caseNamed('late-acknowledgment-lost'))
+  t.like(result, { verdict: 'failed', line: 23 })
+})
+
+test('an inferred option needs no more fields in the initial states', async (t) => {
+  const run = await checkedRunOf(caseNamed('late-acknowledgment-initial'))
+  t.is(run.verdict, 'passed')
+  t.true(run.header.options?.includes('AsynchronousStorage'))
+})
+
+test('a late acknowledgment does not override a declared "on-apply" membership', async (t) => {
+  const run = await checkedRunOf(caseNamed('late-acknowledgment-on-apply'))
+  t.is(run.verdict, 'failed')
+  t.true(run.header.options?.includes('ConfigurationAppliedLate'))
+})

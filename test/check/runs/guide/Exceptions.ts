@@ -11,8 +11,6 @@ const FOUR_ROWS = ['first four rows', 'first four rows, per server']
 const PER_SERVER = ['six fields', 'first four rows', 'every row'].map(
   (name) => `${name}, per server`,
 )
-const WITHOUT_SUCCESS =
-  "Responds with the follower's last index and term, from which the leader works out the match"
 
 export const KNOWN_BREACHES: readonly KnownBreach[] = [
   {
@@ -57,11 +55,6 @@ export const KNOWN_BREACHES: readonly KnownBreach[] = [
     // The bug is in a field that the response to a separate heartbeat does not have.
     styles: ['Has separate heartbeat messages, as etcd does'],
     runs: ['mutant AcknowledgesPastLastNewEntry: passed'],
-  },
-  {
-    // The scripted trace logs too little.
-    styles: [WITHOUT_SUCCESS],
-    runs: ['ccf-vote-kept: inconclusive'],
   },
   {
     // The faulty step is one of the lines that are left out.
