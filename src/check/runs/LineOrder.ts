@@ -142,10 +142,13 @@ export const tryWaitingOrder = async (
   const shown = createShownSends()
   // A later line must show the send, or a follower that acknowledges before its write would look correct once the
   // write is moved up. A send that is only assumed counts if no order is declared, and no violation depends on it.
+  // After a failing line, the search assumes sends that only a bug can have made.
+  let hasFailed = false
   const precedesSend = (checked: CheckedLine): boolean =>
     survey.groupedLines > 0 ||
     shown.follow(checked, 'sent') ||
-    (!mayAwaitWrite(survey.run.header, checked.line) &&
+    (!hasFailed &&
+      !mayAwaitWrite(survey.run.header, checked.line) &&
       (mayAssumeSends || shown.follow(checked, 'implied')))
   let misplaced: LineLocation | undefined
   let [mayPass, hasPassed, hasStopped, isComplete] = [doubted !== undefined, false, false, false]
@@ -155,6 +158,7 @@ export const tryWaitingOrder = async (
     if (early.delete(number) && !fails && precedesSend(checked))
       misplaced = { server: line.server, line: number }
     shown.add(checked)
+    hasFailed ||= fails
     hasStopped = stop !== undefined
     hasPassed ||= number === doubted && !fails
     mayPass &&= hasPassed || !fails
