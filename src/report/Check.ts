@@ -4,7 +4,7 @@ import type { LineExplanation } from '../check/LineExplanation.ts'
 import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { locate } from '../check/runs/PerServerRun.ts'
-import { isWaived } from '../check/Verdict.ts'
+import { firstViolation, isWaived } from '../check/Verdict.ts'
 import { conformanceSection } from './Deviations.ts'
 import { showReason } from './Divergence.ts'
 import { count, plural } from './Format.ts'
@@ -90,7 +90,7 @@ export const sectionsOf = (
   gaps = reportedGaps(checked, verbose),
 ): readonly ReportSection[] => {
   const { violations } = checked.safety
-  const violation = violations.find((each) => !isWaived(each, checked.policy))
+  const violation = firstViolation(checked.safety, checked.policy)
   const found = safetySection(checked, verbose, gaps)
   const conformance =
     checked.conformance &&
@@ -200,7 +200,7 @@ export const notesByKind = ({
     reorderedAt === undefined || header.order === 'per-server'
       ? []
       : [
-          `Line ${reorderedAt.line} receives a message before it is sent, so the file was checked as one file per server.`,
+          `Line ${reorderedAt.line} depends on a later line of another server, so the file was checked as one file per server.`,
         ],
     before === 0
       ? []

@@ -5,7 +5,7 @@ import type { FieldDifference } from '../../check/observed/Observation.ts'
 import type { Divergence, Reason } from '../../check/reasons/Divergence.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { locate } from '../../check/runs/PerServerRun.ts'
-import { isWaived } from '../../check/Verdict.ts'
+import { firstViolation } from '../../check/Verdict.ts'
 import { sectionOf } from '../../mapping/Sections.ts'
 import { type ExplainedConjunct, showSpan } from '../../tla/Embedding.ts'
 import { disabledCauseOf } from '../Divergence.ts'
@@ -85,7 +85,7 @@ const conjunctsOf = (deviation: DeviationGroup): readonly FalseCondition[] => {
  */
 export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[] => {
   const { safety, conformance, policy, run } = checked
-  const violation = safety.violations.find((each) => !isWaived(each, policy))
+  const violation = firstViolation(safety, policy)
   const at = violation?.witness.at(-1)
   const { deviations = [] } = conformance ?? {}
   // Even an accepted deviation can be the cause of a violation.

@@ -6,7 +6,7 @@ import type { Reason } from '../../check/reasons/Divergence.ts'
 import type { RecentHistory, RecentStep } from '../../check/RecentHistory.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { locate } from '../../check/runs/PerServerRun.ts'
-import { isWaived } from '../../check/Verdict.ts'
+import { firstViolation, isWaived } from '../../check/Verdict.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { sectionsOf } from '../Check.ts'
 import { describeDeviation, showBrokenRule } from '../DivergenceSummary.ts'
@@ -65,7 +65,7 @@ const deviationMark = (
 
 const violationMarks = (checked: CheckedRun, step: RecentStep): readonly StepMark[] => {
   const { safety, policy, loggingMistake } = checked
-  const first = safety.violations.find((each) => !isWaived(each, policy))
+  const first = firstViolation(safety, policy)
   return safety.violations
     .filter(({ witness }) => isAt(checked, step, witness.at(-1)))
     .map((violation) => ({

@@ -129,7 +129,7 @@ test('a trace conforms if a receive is merely logged before its send', async (t)
   const [header = '', timeout = '', votes = '', leads = ''] = elected
   const { code, stdout } = await check([header, votes, timeout, leads, ''].join('\n'))
   t.is(code, 0)
-  t.regex(stdout, /: conformance: conforms\n {2}Line 2 receives a message before it is sent, /)
+  t.regex(stdout, /: conformance: conforms\n {2}Line 2 depends on a later line of another server, /)
 })
 
 test('a process may repeat the trace header when it restarts', async (t) => {

@@ -263,6 +263,6 @@ test.serial('--follow reorders a shared file in which a send is written late', a
   writeFileSync(s1, text(header, grantVote))
   const later = { server: 's2', action: 'Restart', state: { currentTerm: 1 } }
   const { code, stdout } = await follow([s1], [append(s1, sendRequest), append(s1, later)])
-  t.regex(stdout, /in 3 events\n[^]*Line 2 receives a message before it is sent/)
+  t.regex(stdout, /in 3 events\n[^]*Line 2 depends on a later line of another server/)
   t.is(code, 0)
 })
