@@ -39,12 +39,12 @@ const CONDITIONS = [
   'matchIndex-at-snapshot',
 ] as const
 
-export type Condition = (typeof CONDITIONS)[number]
+export type FailedCondition = (typeof CONDITIONS)[number]
 
 /** One independent cause of an unexplained deviation: a field that differs, or else a condition. */
 export interface Cause extends Partial<Pick<FieldDifference, 'field' | 'direction'>> {
   readonly subject: string
-  readonly condition?: Condition
+  readonly condition?: FailedCondition
 }
 
 /** Returns a logged message's type, or "Message" if the type was not logged. */
@@ -103,7 +103,7 @@ const explains = (cause: FieldDifference, effect: FieldDifference): boolean =>
 
 const causesFor = (
   subject: string,
-  condition: Condition,
+  condition: FailedCondition,
   differences: readonly FieldDifference[] = [],
 ): readonly Cause[] => {
   const roots = differences

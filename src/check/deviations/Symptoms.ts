@@ -5,7 +5,7 @@ import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import type { SafeDeviation } from '../principles/Deviations.ts'
 import type { Divergence, UnexplainedDeviation } from '../reasons/Divergence.ts'
-import { type Cause, causesOf, type Condition } from './DeviationNames.ts'
+import { type Cause, causesOf, type FailedCondition } from './DeviationNames.ts'
 
 /** A safe deviation, or the cause of an unexplained one. */
 export type Symptom = SafeDeviation | Cause
@@ -17,7 +17,7 @@ interface CausePattern {
   readonly subject?: OneOf<ActionName | MessageType | 'Server'>
   readonly field?: OneOf<ServerVariable | keyof ObservedState | keyof ObservedMessage | undefined>
   readonly direction?: OneOf<Cause['direction']>
-  readonly condition?: Condition | undefined
+  readonly condition?: FailedCondition | undefined
 }
 
 export type SymptomPattern = SafeDeviation | CausePattern

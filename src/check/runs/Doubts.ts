@@ -7,7 +7,7 @@ import {
   failsRun,
 } from '../ConformanceResult.ts'
 import { firstViolation } from '../Verdict.ts'
-import type { Outcome } from './checkReadings.ts'
+import type { ReadingResults } from './checkReadings.ts'
 import { missingLines } from './Obstacles.ts'
 import type { Survey } from './Survey.ts'
 
@@ -62,7 +62,10 @@ const orderFields = ({ logsMessages, logsSends, run }: Survey): string => {
   return fields.join(' and ') + (run.header.order === undefined ? order : '')
 }
 
-const safetyOf = (survey: Survey, { asWritten, examined, misplaced, reordered }: Outcome) => {
+const safetyOf = (
+  survey: Survey,
+  { asWritten, examined, misplaced, reordered }: ReadingResults,
+) => {
   const inFileOrder = asWritten.safety
   if (reordered !== undefined) {
     const isAvoided = ({ message }: SafetyViolation): boolean =>
@@ -80,7 +83,7 @@ const safetyOf = (survey: Survey, { asWritten, examined, misplaced, reordered }:
   return withSuspected(examined.safety, misplaced && staleRead, 'the lines in real-time order')
 }
 
-const conformanceOf = (survey: Survey, { asWritten, examined, reordered }: Outcome) => {
+const conformanceOf = (survey: Survey, { asWritten, examined, reordered }: ReadingResults) => {
   const { run, searched, obstacle } = examined
   const order =
     reordered === examined
@@ -109,7 +112,7 @@ const conformanceOf = (survey: Survey, { asWritten, examined, reordered }: Outco
 /** Returns the two results of a run, each with the doubts that concern it. */
 export const resultsOf = (
   survey: Survey,
-  outcome: Outcome,
+  outcome: ReadingResults,
 ): { readonly safety: SafetyResult; readonly conformance: ConformanceResult | undefined } => ({
   safety: safetyOf(survey, outcome),
   conformance: conformanceOf(survey, outcome),

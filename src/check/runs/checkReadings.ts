@@ -24,7 +24,7 @@ import type { Survey } from './Survey.ts'
 import { forScanning, type InputProblem } from './TraceSources.ts'
 
 /** The results of the readings that have been checked. */
-export interface Outcome {
+export interface ReadingResults {
   readonly asWritten: Examination
   /** The results to report. */
   readonly examined: Examination
@@ -40,7 +40,7 @@ export interface Outcome {
   readonly undeclaredOption?: OptionName
 }
 
-type Checked = Promise<E.Either<InputProblem, Outcome>>
+type Checked = Promise<E.Either<InputProblem, ReadingResults>>
 
 interface Context {
   readonly survey: Survey
@@ -76,7 +76,10 @@ const checkAsWritten = async (survey: Survey, options: FeedOptions, feed?: Feed)
 }
 
 /** Finds the suspects of a run that only the monitor has read, if a violation relies on the order of its lines. */
-const searchForSuspects = async (outcome: Outcome, { survey, options }: Context): Checked => {
+const searchForSuspects = async (
+  outcome: ReadingResults,
+  { survey, options }: Context,
+): Checked => {
   const evidence = outcome.asWritten.safety.violations
     .filter(reliesOnOrder)
     .flatMap(({ witness }) => witness)
@@ -90,7 +93,10 @@ const searchForSuspects = async (outcome: Outcome, { survey, options }: Context)
   )
 }
 
-const checkWaiting = async (outcome: Outcome, { survey, options, spend }: Context): Checked => {
+const checkWaiting = async (
+  outcome: ReadingResults,
+  { survey, options, spend }: Context,
+): Checked => {
   const [first] = outcome.suspects
   if (isUnordered(survey))
     return E.right({ ...outcome, misplaced: first && { server: first.server, line: first.line } })
@@ -112,7 +118,7 @@ const checkWaiting = async (outcome: Outcome, { survey, options, spend }: Contex
   return E.right(isCertain ? { ...replaced, reordered } : outcome)
 }
 
-const checkPerServer = async (outcome: Outcome, { survey, options }: Context): Checked => {
+const checkPerServer = async (outcome: ReadingResults, { survey, options }: Context): Checked => {
   const { misplaced } = outcome
   const { header, files } = survey.run
   const analyzesLeadership = options.collect?.includes('leadership') === true
@@ -135,7 +141,7 @@ const checkPerServer = async (outcome: Outcome, { survey, options }: Context): C
   )
 }
 
-const checkToEnd = async (outcome: Outcome, { survey, options }: Context): Checked =>
+const checkToEnd = async (outcome: ReadingResults, { survey, options }: Context): Checked =>
   outcome.isCutShort && (outcome.reordered === undefined || options.explain !== undefined)
     ? pipe(
         await examine(survey.run, survey, options),
@@ -145,7 +151,7 @@ const checkToEnd = async (outcome: Outcome, { survey, options }: Context): Check
 
 /** Searches through the first failing line with one more option. */
 const checkWithOption = async (
-  outcome: Outcome,
+  outcome: ReadingResults,
   { survey, options, spend }: Context,
   { option, header, symptoms }: OptionReading,
 ): Checked => {
@@ -179,7 +185,7 @@ export const checkReadings = async (
   const { onViolation: _onViolation, ...quiet } = options
   const context = { survey, options: quiet, spend: () => budget-- > 0 }
   for (const reading of readings) {
-    const outcome: Outcome = checked.right
+    const outcome: ReadingResults = checked.right
     checked = await match(reading)
       .with({ _tag: 'Searched' }, () => searchForSuspects(outcome, context))
       .with({ _tag: 'Waiting' }, () => checkWaiting(outcome, context))

@@ -4,7 +4,7 @@ import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
 
 /** The latest logged values, and facts about all lines so far. */
-export interface ServerSummary {
+export interface LoggingSummary {
   term: number
   snapshot: ObservedState['snapshot']
   configuration?: ObservedState['configuration']
@@ -29,7 +29,7 @@ export const startSummary = ({
   currentTerm = 0,
   votedFor,
   snapshot,
-}: ObservedState = {}): ServerSummary => ({
+}: ObservedState = {}): LoggingSummary => ({
   term: currentTerm,
   snapshot,
   votes: new Set(votedFor ? [votedFor] : []),
@@ -61,7 +61,7 @@ const isLocal = (line: TraceLine): boolean => {
 
 const POSITIONS = ['lastLogIndex', 'lastLogTerm', 'commitIndex', 'lastApplied']
 
-export const extendSummary = (summary: ServerSummary, line: TraceLine, number: number): void => {
+export const extendSummary = (summary: LoggingSummary, line: TraceLine, number: number): void => {
   const { state = {}, sent = [] } = line
   const { currentTerm = summary.term, role } = state
   if (asksForPreVotes(line)) {
