@@ -41,14 +41,17 @@ function* inMessage(message: ObservedMessage): Iterable<Evidence> {
   yield* inEntries(message.entries ?? [])
 }
 
-const hasPendingWrite = (state: ObservedState): boolean => {
-  const { log = [], logTail, snapshot, durableIndex = Infinity } = state
+/** Returns the index of the last entry, or undefined if the state does not show the log. */
+const lastIndexIn = ({ lastLogIndex, logLength, logTail, log, snapshot }: ObservedState) => {
   const { from, entries } = logTail ?? {
     from: (snapshot?.lastIncludedIndex ?? 0) + 1,
     entries: log,
   }
-  return durableIndex < (state.lastLogIndex ?? state.logLength ?? from - 1 + entries.length)
+  return lastLogIndex ?? logLength ?? (entries && from - 1 + entries.length)
 }
+
+const hasPendingWrite = (state: ObservedState): boolean =>
+  (state.durableIndex ?? Infinity) < (lastIndexIn(state) ?? state.snapshot?.lastIncludedIndex ?? 0)
 
 const entriesIn = ({ log, logTail }: ObservedState) => log ?? logTail?.entries ?? []
 
@@ -157,6 +160,26 @@ const createLateAcknowledgments = () => {
   }
 }
 
+/**
+ * Detects a server that loses entries after an acknowledgment without a matchIndex. A follower that never
+ * persists its log would pass with asynchronous storage, because that response may have acknowledged nothing.
+ */
+const createUnclearLosses = () => {
+  const lastIndexes = new Map<ServerId, number>()
+  const unclear = new Set<ServerId>()
+  let isFound = false
+  return {
+    add: ({ server, message, state = {}, sent = [] }: TraceLine): void => {
+      const before = lastIndexes.get(server) ?? 0
+      const after = lastIndexIn(state) ?? before
+      isFound ||= after < before && message === undefined && unclear.has(server)
+      lastIndexes.set(server, after)
+      if (sent.some((m) => acknowledges(m) && m.matchIndex === undefined)) unclear.add(server)
+    },
+    isFound: () => isFound,
+  }
+}
+
 export interface InferredOptions {
   readonly add: (line: TraceLine) => void
   readonly names: () => readonly OptionName[]
@@ -172,15 +195,18 @@ export const createInferredOptions = (membership?: TraceHeader['membership']): I
   const inferred = new Set<Evidence>()
   const lateNoOps = createLateNoOps()
   const lateAcknowledgments = createLateAcknowledgments()
+  const unclearLosses = createUnclearLosses()
   // The option excludes late configurations, for which a header or a state is stronger evidence.
   const showsLateWrites = (): boolean =>
     lateAcknowledgments.isFound() &&
+    !unclearLosses.isFound() &&
     membership !== 'on-apply' &&
     !inferred.has('ConfigurationAppliedLate')
   return {
     add: (line) => {
       lateNoOps.add(line)
       lateAcknowledgments.add(line)
+      unclearLosses.add(line)
       for (const option of inLine(line)) inferred.add(option)
     },
     hidesWrites: () => showsLateWrites() && !normalize(inferred).includes('AsynchronousStorage'),

@@ -107,8 +107,16 @@ test('a grouped file has the same safety result with and without the search', as
 })
 
 test('a late acknowledgment does not excuse the loss of the acknowledged entries', async (t) => {
-  const result = await checkTrace(caseNamed('late-acknowledgment-lost'))
-  t.like(result, { verdict: 'failed', line: 23 })
+  const text = caseNamed('late-acknowledgment-lost')
+  const declared = text.replace('"servers"', '"options":["AsynchronousStorage"],$&')
+  t.like(await checkTrace(declared), { verdict: 'failed', line: 23 })
+})
+
+test('asynchronous storage is not inferred if it would hide the loss of an acknowledged entry', async (t) => {
+  // Without its responses, the leader shows nothing that the follower's acknowledgment must have covered.
+  const trace = readLines(fileOf('late-acknowledgment-lost'))
+  const run = await checkedRunOf([...trace.slice(0, 10), ...trace.slice(-1)])
+  t.like(run, { verdict: 'failed', undeclaredOption: 'AsynchronousStorage' })
 })
 
 test('an inferred option needs no more fields in the initial states', async (t) => {
