@@ -8,8 +8,11 @@ import type { NumberedLine } from '../../trace/OpenTrace.ts'
 /** The number of lines that can wait at once. */
 export const MAX_WAITING_LINES = 10_000
 
-/** A line that has waited for longer is retried only at multiples of this, or if no other line matches. */
-const RETRY_INTERVAL = 32
+/** The number of lines that a silent line lets pass. */
+const SILENT_WAIT = 32
+
+/** A line that has waited for longer is retried only each time that its wait doubles, or if no other line matches. */
+const EAGER_WAIT = 8
 
 interface WaitingLine extends NumberedLine {
   /** True if the line may receive a response without showing it. It would match too early, so it waits for a while. */
@@ -25,7 +28,8 @@ interface Waiting<Line extends WaitingLine> {
 }
 
 const isDue = ({ waited, next }: Waiting<WaitingLine>): boolean =>
-  waited < RETRY_INTERVAL ? !next.isSilent : waited % RETRY_INTERVAL === 0
+  waited >= (next.isSilent ? SILENT_WAIT : 0) &&
+  (waited < EAGER_WAIT || Number.isInteger(Math.log2(waited)))
 
 /**
  * Yields the lines in the new order. The caller must check each one before it takes the next. If no server's

@@ -9,6 +9,7 @@
  */
 import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
+import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckedLine } from '../Checker.ts'
 import { inWaitingOrder } from '../merge/WaitingOrder.ts'
@@ -92,7 +93,11 @@ export const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }
     .filter(reliesOnOrder)
     .map(({ witness }) => witness.at(-1)?.line ?? 1)
   const [first] = suspects
-  const isOpen = safety.violations.length > 0 ? leavesOrderOpen(survey) : first?.isOpen === true
+  // Another order cannot help a run whose violations all hold in every order.
+  const isOpen =
+    safety.violations.length > 0
+      ? unsafe.length > 0 && leavesOrderOpen(survey)
+      : first?.isOpen === true
   const doubted = Math.min(first?.line ?? Infinity, ...unsafe)
   return {
     early: new Set(suspects.filter(({ isEarly }) => isEarly).map(({ line }) => line)),
@@ -120,6 +125,9 @@ const waitingLinesOf = (
   }
 }
 
+/** A search that reaches its limit takes as long as this many ordinary ones, and a waiting line repeats it. */
+const STEPS_PER_LIMIT = 1000
+
 interface OrderTrial {
   /** The line that disproves the order. */
   readonly misplaced?: LineLocation | undefined
@@ -130,13 +138,13 @@ interface OrderTrial {
 /**
  * Checks a shared file in an order in which each line waits until it matches, and stops once the result is known.
  *
- * @param spend takes one step from the run's budget, and returns false if none is left
+ * @param spend takes steps from the run's budget, and returns false if none is left
  */
 export const tryWaitingOrder = async (
   survey: Survey,
   { early, unsent, doubted, mayAssumeSends }: ReturnType<typeof goalsOf>,
   { waitForMore, ...options }: FeedOptions,
-  spend: () => boolean,
+  spend: (steps?: number) => boolean,
 ): Promise<OrderTrial> => {
   if (early.size === 0 && doubted === undefined) return {}
   const shown = createShownSends()
@@ -162,16 +170,21 @@ export const tryWaitingOrder = async (
     hasStopped = stop !== undefined
     hasPassed ||= number === doubted && !fails
     mayPass &&= hasPassed || !fails
-    return misplaced !== undefined || (!mayPass && early.size === 0) || !spend()
+    return misplaced !== undefined || (!mayPass && early.size === 0)
   }
   const feed: Feed = (run, _options, monitor, search) =>
     readRun(run, {}, async ({ files: [file] }) => {
       if (search === undefined || file === undefined) return
-      const lines = inWaitingOrder(
+      const matches = ({ line }: NumberedLine): boolean => {
+        if (hasStopped || !spend()) return true
+        const { explained, limitReached } = search.lookAhead(line)
+        return limitReached ? hasPassed || !spend(STEPS_PER_LIMIT) : explained
+      }
+      for await (const { line, number, logged } of inWaitingOrder(
         waitingLinesOf(file, search, unsent),
-        ({ line }) => hasStopped || (spend() && search.matches(line)),
-      )
-      for await (const { line, number, logged } of lines) {
+        matches,
+      )) {
+        if (!hasStopped && !spend()) return
         monitor.add(file.source.file, logged)
         // A search that has passed the line in doubt and then reaches a limit has still found evidence.
         if (!search.addCompleted({ line, number }) && !(hasStopped && mayPass)) return

@@ -78,8 +78,8 @@ export interface RunSearch extends Pick<Checker, 'hold'> {
   readonly add: (line: NumberedLine) => boolean
   /** Adds the variables that a line omits as unchanged. It must be given each server's lines in order. */
   readonly complete: (line: NumberedLine) => NumberedLine
-  /** Returns true if a completed line would match now, at worst with benign deviations. */
-  readonly matches: (line: TraceLine) => boolean
+  /** Tells whether a completed line would match now, at worst with benign deviations. */
+  readonly lookAhead: (line: TraceLine) => ReturnType<Checker['lookAhead']>
   /** Like `add`, for a line that has been completed. */
   readonly addCompleted: (line: NumberedLine) => boolean
   /** Merges and checks per-server logs. See `checkLogs`. */
@@ -202,11 +202,10 @@ export const createRunSearch = (
     hasFailed: () => firstFailing !== undefined || tally.hasStopped(),
     add: (line) => !isOver && line.number <= upTo && addCompleted(complete(line)),
     complete,
-    matches: (line) =>
-      (['nothing', 'benign'] as const).some((tolerates) => {
-        const { explained, limitReached } = checker.lookAhead(line, tolerates)
-        return explained && !limitReached
-      }),
+    lookAhead: (line) => {
+      const exact = checker.lookAhead(line)
+      return exact.explained ? exact : checker.lookAhead(line, 'benign')
+    },
     addCompleted,
     merge: (logs, waitForMore) =>
       checkLogs(checker, logs.map(forMerge), {

@@ -45,8 +45,8 @@ type Checked = Promise<E.Either<InputProblem, ReadingResults>>
 interface Context {
   readonly survey: Survey
   readonly options: FeedOptions
-  /** Takes one step of a search from the budget that all trials share. Returns false if none is left. */
-  readonly spend: () => boolean
+  /** Takes steps of a search from the budget that all trials share. Returns false if none is left. */
+  readonly spend: (steps?: number) => boolean
 }
 
 /** The trials of a run take at most this many steps per line. One that runs out has found no evidence. */
@@ -183,7 +183,7 @@ export const checkReadings = async (
   let budget = STEPS_PER_LINE * checked.right.examined.safety.events
   // The caller has been told of any violation that holds in every order.
   const { onViolation: _onViolation, ...quiet } = options
-  const context = { survey, options: quiet, spend: () => budget-- > 0 }
+  const context = { survey, options: quiet, spend: (steps = 1) => (budget -= steps) >= 0 }
   for (const reading of readings) {
     const outcome: ReadingResults = checked.right
     checked = await match(reading)
