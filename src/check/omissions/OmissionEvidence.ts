@@ -1,5 +1,6 @@
 /** The facts about a failing line and its run that tell whether an omitted field matters. */
 import deepEqual from 'deep-eql'
+import { CHANGE_ACTIONS } from '../../progress/Reconfiguration.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
@@ -126,20 +127,21 @@ export const commitsOwnEntry = ({
 
 /** Returns true if the responses that a leader has received can have acknowledged the entry that it commits. */
 export const mayHaveQuorum = (evidence: OmissionEvidence): boolean => {
-  const { line, histories, initialVoters, isMerged, benign } = evidence
+  const { line, histories, initialVoters, takes } = evidence
   const { currentTerm = 0, commitIndex = Infinity, durableIndex = commitIndex } = line.state ?? {}
-  const { voters = initialVoters } = line.state?.configuration ?? {}
+  // A leader that counts the wrong servers after a membership change may still have a majority of the initial voters.
+  const hasChanges = (CHANGE_ACTIONS as readonly ActionName[]).some(takes)
+  const { voters = hasChanges ? [] : initialVoters, newVoters = [] } =
+    line.state?.configuration ?? {}
   const covers = ({ term, index }: IndexInTerm = { term: 0, index: 0 }): boolean =>
     term > currentTerm || (term === currentTerm && index >= commitIndex)
-  // A follower's line that needs a benign deviation waits in a merge, so it can come after its own response.
-  const mayComeLate = isMerged && benign.length > 0
   const { responses } = histories.get(line.server) ?? {}
-  const quorum = voters.filter((id) =>
+  const hasEntry = (id: string): boolean =>
     id === line.server
       ? durableIndex >= commitIndex
-      : covers(histories.get(id)?.acknowledged) && (mayComeLate || covers(responses?.get(id))),
-  )
-  return 2 * quorum.length > voters.length
+      : covers(histories.get(id)?.acknowledged) && covers(responses?.get(id))
+  const isMajority = (ids: readonly string[]) => 2 * ids.filter(hasEntry).length > ids.length
+  return isMajority(voters) && (newVoters.length === 0 || isMajority(newVoters))
 }
 
 /** Returns true if the server has received several entries at once, and has yet to acknowledge its whole log. */

@@ -123,6 +123,15 @@ const MATCH_INDEX: readonly Omission[] = [
       omitsAcknowledgments(e) ||
       (e.neverLogs('message.matchIndex') && commitsOwnEntry(e) && mayHaveQuorum(e)),
   },
+  {
+    // In a merge, a follower's line that needs a benign deviation waits, so its leader may match an earlier response.
+    causes: WRONG_LEADER_COMMIT,
+    when: (e) =>
+      e.isMerged &&
+      e.benign.includes('entries-sent-freely') &&
+      ['message.matchIndex', 'sent.type'].every(e.neverLogs) &&
+      commitsOwnEntry(e),
+  },
   // etcd ignores a request that starts below commitIndex, and acknowledges commitIndex instead.
   { causes: ['commit-index-behind', 'message-ignored'], when: mayAcknowledgeCommit },
   {
