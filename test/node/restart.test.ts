@@ -22,7 +22,7 @@ import {
   onLeader,
   scratchDirectory,
 } from './Helpers.ts'
-import { onFreePort } from './Sockets.ts'
+import { onFreePort } from './transport/Sockets.ts'
 
 type Settings = NodeSettings<number, number, number>
 

@@ -8,8 +8,13 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { mock } from 'node:test'
 import test, { type ExecutionContext } from 'ava'
-import { readJournal } from '../../src/node/Journal.ts'
-import { encodeRecord, FORMAT, noRecord, PREVIOUS_FORMAT } from '../../src/node/JournalFormat.ts'
+import { readJournal } from '../../src/node/journal/Journal.ts'
+import {
+  encodeRecord,
+  FORMAT,
+  noRecord,
+  PREVIOUS_FORMAT,
+} from '../../src/node/journal/JournalFormat.ts'
 import { forceNewCluster, openJournal, startNode } from '../../src/node/Node.ts'
 import { ignoreWarning, memoryNetwork, onLeader, scratchDirectory } from './Helpers.ts'
 import { untypedMachine } from './SoleVoter.ts'

@@ -15,7 +15,7 @@ import {
   waitFor,
 } from '../../examples/store/cluster/Client.ts'
 import { LOOPBACK } from '../../examples/store/cluster/Cluster.ts'
-import { readJournal } from '../../src/node/Journal.ts'
+import { readJournal } from '../../src/node/journal/Journal.ts'
 import { auditDeclarations, readLocatedLines } from '../integrations/recorders/Declarations.ts'
 import { TEST_TIMEOUT_MS } from '../Timeout.ts'
 import { createTestCluster } from './TestCluster.ts'

@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, linkSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { syncPath } from '../../../src/node/Files.ts'
+import { syncPath } from '../../../src/node/journal/Files.ts'
 import { type TableCluster, withTableCluster } from '../../long/table/Cluster.ts'
 
 const MIN_WRITES = 50_000

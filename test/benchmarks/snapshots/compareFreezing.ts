@@ -1,6 +1,6 @@
 import { produce } from 'immer'
 import { printTableHeader, printTableRow } from '../../../scripts/running/CommandLine.ts'
-import { freeze } from '../../../src/node/freeze.ts'
+import { freeze } from '../../../src/node/machine/freeze.ts'
 
 const rows = (length: number) => Array.from({ length }, (_, id) => ({ id }))
 const rowsById = (length: number) => Object.fromEntries(rows(length).entries())

@@ -19,7 +19,7 @@ import {
   reportError,
 } from '../../../scripts/running/CommandLine.ts'
 import { createJournal } from '../../../src/node/Node.ts'
-import { flood } from '../../node/Sockets.ts'
+import { flood } from '../../node/transport/Sockets.ts'
 import { type ServerProcess, startServerProcess } from '../ServerProcess.ts'
 import type { LimitsRequest } from './Server.ts'
 import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'

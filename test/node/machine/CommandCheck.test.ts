@@ -1,0 +1,311 @@
+/** A command does not succeed if its write is lost or its result can differ, and every other command does. */
+import { randomUUID } from 'node:crypto'
+import { createRequire } from 'node:module'
+import { isProxy } from 'node:util/types'
+import { deserialize, serialize } from 'node:v8'
+import { runInThisContext } from 'node:vm'
+import test from 'ava'
+import * as E from 'fp-ts/lib/Either.js'
+import { produce } from 'immer'
+import { FIRST_ENTRIES } from '../../../src/node/machine/EntryChecks.ts'
+import { type Json, startNode } from '../../../src/node/Node.ts'
+import { eventually, ignoreWarning, memoryNetwork, memoryStorage, onLeader } from '../Helpers.ts'
+import { startSoleVoter, untypedMachine } from '../SoleVoter.ts'
+
+const { cloneDeep, set } = createRequire(import.meta.url)('lodash') as {
+  cloneDeep: <A>(value: A) => A
+  set: <A>(object: A, path: string, value: unknown) => A
+}
+
+const bankOf = (rows = 20) => ({
+  account: { balance: 0 },
+  rows: Array.from({ length: rows }, (_, id) => ({ id })),
+})
+type Bank = ReturnType<typeof bankOf>
+type Update = (bank: Bank) => unknown
+
+const machineOf = (update: Update, initial = bankOf()) =>
+  untypedMachine(initial, (bank) => ({ state: update(bank), response: 'ok' }))
+
+/** Compiles statements outside strict mode, where a write to a frozen object is ignored. */
+const sloppy = (statements: string) =>
+  runInThisContext(`(bank) => { ${statements}; return bank }`) as Update
+
+const deposit = (bank: Bank): Bank => set({ ...bank }, 'account.balance', 1)
+
+/** Returns the stored changes of a server that is past its first entries. */
+const oldLog = (): unknown[] => {
+  const append = Array.from({ length: FIRST_ENTRIES }, () => ({ term: 1, value: null }))
+  return [{ currentTerm: 1, log: { keep: 0, append } }]
+}
+
+const BALANCE = 'state.account.balance'
+
+const LOST_WRITES: Record<string, readonly [Update, string]> = {
+  "lodash's set": [deposit, BALANCE],
+  'an assignment outside strict mode': [sloppy('bank.account.balance++'), BALANCE],
+  'a new key': [sloppy('bank.owner = "a"'), 'state.owner'],
+  'a deletion': [sloppy('delete bank.rows[3].id'), 'state.rows[3].id'],
+  'a caught exception': [sloppy('try { bank.rows.push({}) } catch {}'), 'state.rows[20]'],
+  'Reflect.defineProperty': [
+    sloppy('Reflect.defineProperty(bank.account, "balance", { value: 1 })'),
+    BALANCE,
+  ],
+  'a new prototype': [sloppy('Reflect.setPrototypeOf(bank, null)'), 'state.__proto__'],
+  'a write to a row from a loop': [
+    sloppy('for (const row of bank.rows) row.id = 0'),
+    'state.rows[1].id',
+  ],
+  "a write to a callback's array": [
+    sloppy('bank.rows.forEach((_, k, rows) => { rows[k] = 0 })'),
+    'state.rows[0]',
+  ],
+  'a write through a descriptor': [
+    sloppy('Object.getOwnPropertyDescriptor(bank, "account").value.balance = 1'),
+    BALANCE,
+  ],
+  'a write after Object.freeze': [sloppy('Object.freeze(bank).account.balance = 1'), BALANCE],
+  'a write after structuredClone': [
+    (bank) => deposit({ ...bank, rows: structuredClone(bank.rows) }),
+    BALANCE,
+  ],
+  'a write after v8.serialize': [(bank) => serialize(bank.rows).length && deposit(bank), BALANCE],
+  'a write after v8.serialize in a try block': [
+    (bank) =>
+      E.getOrElseW(() => 'failed')(
+        E.tryCatch(
+          () => deposit({ ...bank, rows: deserialize(serialize(bank.rows)) as Bank['rows'] }),
+          E.toError,
+        ),
+      ),
+    BALANCE,
+  ],
+  'a write that an inherited member blocks': [
+    sloppy('Object.create(bank.account).balance = 1'),
+    BALANCE,
+  ],
+  'a write after immer': [
+    (bank) => deposit(produce(bank, (draft) => void draft.rows.push({ id: 0 }))),
+    BALANCE,
+  ],
+}
+
+for (const [name, [update, path]] of Object.entries(LOST_WRITES))
+  test(`a command does not succeed if it loses ${name}`, async (t) => {
+    const { propose, stopped } = await startSoleVoter(t, machineOf(update), oldLog())
+    t.like(await propose(1), { left: { _tag: 'OutcomeUnknown' } })
+    const { message } = await t.throwsAsync(stopped)
+    t.is(message.split(' in place.')[0], `apply failed at entry 1002: ${path} was modified`)
+  })
+
+test('a lost write is found in a large state, without a look at its other parts', async (t) => {
+  let reads = 0
+  const initial = bankOf(60_000)
+  Object.defineProperty(initial.rows[0], 'id', { get: () => ++reads, enumerable: true })
+  const { propose, stopped } = await startSoleVoter(t, machineOf(deposit, initial), oldLog())
+  reads = 0
+  t.true(E.isLeft(await propose(1)))
+  await t.throwsAsync(stopped, { message: /entry 1002: state.account.balance was modified/ })
+  t.is(reads, 0)
+})
+
+test('a write to a cached part is found in the first entries', async (t) => {
+  let cached: Bank['account'] | undefined
+  const update: Update = (bank) => set((cached ??= bank.account), 'balance', 1)
+  const { propose, stopped } = await startSoleVoter(t, machineOf(update))
+  t.true(E.isLeft(await propose(1)))
+  await t.throwsAsync(stopped, { message: /entry 2: state.account.balance was modified/ })
+})
+
+test('the check reuses an index that is cached by identity, and reads only the start of a destructured array', async (t) => {
+  const sizes = new WeakMap<object, number>()
+  const counts = { builds: 0, reads: 0 }
+  const initial = bankOf()
+  const row = { id: 19 }
+  Object.defineProperty(initial.rows, 19, { get: () => ++counts.reads && row, enumerable: true })
+  const update: Update = (bank) => {
+    if (!sizes.has(bank.rows)) sizes.set(bank.rows, ++counts.builds && bank.rows.length)
+    const [first] = bank.rows
+    return { ...bank, first }
+  }
+  const { propose } = await startSoleVoter(t, machineOf(update, initial), oldLog())
+  counts.reads = 0
+  for (let k = 0; k < 5; k++) await propose(1)
+  t.deepEqual(counts, { builds: 2, reads: 0 })
+})
+
+const counted = (result: (calls: number) => unknown): Update => {
+  let calls = 0
+  return () => result(calls++)
+}
+
+const DISAGREEMENTS: Record<string, readonly [Update, RegExp]> = {
+  randomUUID: [() => ({ id: randomUUID() }), /state.id is a string in one, and another string in/],
+  'a random key': [
+    () => ({ [randomUUID()]: 1 }),
+    /state\S+ is 1 in one, and undefined in the other/,
+  ],
+  'Date.now': [() => Math.floor(Date.now() / 1000), /state is \d+ in one, and \d+ in the other/],
+  'new Date': [() => [new Date().toISOString()], /state\[0\] is a string in one/],
+  'a Date': [() => [new Date()], /state\[0\] is an instance of Date in one/],
+  'Date()': [() => Date(), /state is a string in one, and another string/],
+  'the order of keys': [
+    counted((calls) => (calls % 2 ? { a: 1, b: 1 } : { b: 1, a: 1 })),
+    /state is an object in one, and another object/,
+  ],
+  'an alternating value': [counted((calls) => calls % 2), /state is 1 in one, and 0 in/],
+  'its first call': [counted((calls) => calls === 0), /state is true in one, and false in/],
+  'an exception': [
+    counted((calls) => calls === 0 || JSON.parse('')),
+    /only one of them threw ".*JSON/,
+  ],
+}
+
+for (const [name, [update, pattern]] of Object.entries(DISAGREEMENTS))
+  test(`a command does not succeed if its state depends on ${name}`, async (t) => {
+    const { propose, stopped } = await startSoleVoter(t, machineOf(update), oldLog())
+    t.like(await propose(1), { left: { _tag: 'OutcomeUnknown' } })
+    const { message } = await t.throwsAsync(stopped, { message: pattern })
+    t.regex(message, /^apply failed at entry 1002: two calls .* disagree: .* in the command\./)
+  })
+
+test('a command does not succeed if only its response is random', async (t) => {
+  const machine = untypedMachine(0, (state) => ({ state, response: randomUUID() }))
+  const { propose, stopped } = await startSoleVoter(t, machine)
+  t.true(E.isLeft(await propose(1)))
+  await t.throwsAsync(stopped, { message: /disagree: response is a string/ })
+})
+
+const withBalance = (bank: Bank, balance: number): Bank => ({ ...bank, account: { balance } })
+const increment = (bank: Bank): Bank => withBalance(bank, bank.account.balance + 1)
+const incrementInPlace = (copy: Bank): Bank =>
+  set(copy, 'account.balance', copy.account.balance + 1)
+
+const deepFreeze = <A>(value: A): A => {
+  if (typeof value === 'object' && value !== null) Object.values(value).forEach(deepFreeze)
+  return Object.freeze(value)
+}
+
+const SHARED = bankOf()
+const { isFrozen } = Object
+
+const CORRECT: Record<string, Update> = {
+  immer: (bank) => produce(bank, (draft) => void draft.account.balance++),
+  structuredClone: (bank) => incrementInPlace(structuredClone(bank)),
+  'structuredClone of a new object': (bank) => ({
+    ...incrementInPlace(structuredClone({ ...bank, rows: [...bank.rows] })),
+  }),
+  'v8.serialize': (bank) => incrementInPlace(deserialize(serialize(bank)) as Bank),
+  "lodash's cloneDeep": (bank) => incrementInPlace(cloneDeep(bank)),
+  'JSON.stringify': (bank) => incrementInPlace(JSON.parse(JSON.stringify(bank)) as Bank),
+  'its own freezing': (bank) => deepFreeze(increment(bank)),
+  'a saved Object.isFrozen': (bank) => (isFrozen(bank.rows) ? increment(bank) : bank),
+  'the identity of a constant': (bank) => (bank.rows === SHARED.rows ? increment(bank) : bank),
+  'the identity of a row': (bank) =>
+    bank.rows.indexOf(bank.rows.filter(({ id }) => id === 7)[0] ?? { id: 0 }) === 7 &&
+    increment(bank),
+  'a write that changes nothing': (bank) =>
+    increment(sloppy('bank.rows = bank.rows')(bank) as Bank),
+  'an object that inherits from the state': (bank) => {
+    const scope = Object.create(bank.account) as { balance: number; amount: number }
+    scope.amount = 1
+    return withBalance(bank, scope.balance + scope.amount)
+  },
+  'a date from the command': (bank) => new Date(0) instanceof Date && increment(bank),
+}
+
+for (const [name, update] of Object.entries(CORRECT))
+  test(`a machine that uses ${name} passes the check`, async (t) => {
+    const { propose, read } = await startSoleVoter(t, machineOf(update, SHARED))
+    for (let k = 0; k < 3; k++) t.deepEqual(await propose(1), E.right('ok'))
+    const state = await read()
+    t.deepEqual(state, withBalance(SHARED, 3))
+    t.notThrows(() => structuredClone(state), 'the state has a view')
+  })
+
+test('the check does not modify a Map in the state a second time', async (t) => {
+  const machine = untypedMachine<{ counts?: Map<string, number> }>(
+    {},
+    ({ counts = new Map<string, number>() }) => ({
+      state: { counts: counts.set('a', (counts.get('a') ?? 0) + 1) },
+      response: null,
+    }),
+  )
+  const { propose, read } = await startSoleVoter(t, machine)
+  for (let k = 0; k < 3; k++) await propose(1)
+  t.deepEqual<unknown, unknown>(await read(), { counts: new Map([['a', 3]]) })
+})
+
+test('the check restores the built-in functions, even if apply throws', async (t) => {
+  const builtIns = () => [Date, structuredClone, Object.isFrozen]
+  const before = builtIns()
+  const update: Update = (bank) => (isProxy(bank) ? JSON.parse('') : bank)
+  await (await startSoleVoter(t, machineOf(update))).propose(1)
+  t.true(builtIns().every((each, k) => each === before[k]))
+})
+
+test('checkCommands: false calls apply once, and any other value than a boolean is refused', async (t) => {
+  const machine = machineOf(counted((calls) => calls))
+  const { propose, read } = await startSoleVoter(t, machine, [], { checkCommands: false })
+  for (let k = 0; k < 3; k++) await propose(1)
+  t.is(await read(), 2)
+  await t.throwsAsync(startSoleVoter(t, machine, [], { checkCommands: 'false' as never }), {
+    message: "checkCommands is 'false'; expected true or false",
+  })
+})
+
+test('a journal with a lost write opens, and recovery calls apply once', async (t) => {
+  const stored: unknown[] = []
+  let calls = 0
+  const machine = machineOf((bank) => ++calls && deposit(bank))
+  await (await startSoleVoter(t, machine, stored)).propose(1)
+  calls = 0
+  t.deepEqual(await (await startSoleVoter(t, machine, stored)).read(), bankOf())
+  t.is(calls, 1)
+})
+
+test('a follower calls apply once', async (t) => {
+  const { transport } = memoryNetwork()
+  const calls = { s1: 0, s2: 0 }
+  const start = async (id: 's1' | 's2', electionTimeoutMs: number) => {
+    const node = await startNode<Json, Json, Json>({
+      id,
+      machine: machineOf((bank) => ++calls[id] && bank),
+      storage: memoryStorage({ cluster: 'c', id, initialVoters: ['s1', 's2'] }),
+      transport: transport(id),
+      electionTimeoutMs,
+      trace: '',
+      warn: ignoreWarning,
+    })
+    t.teardown(node.stop)
+    return node
+  }
+  const [leader] = await Promise.all([start('s1', 200), start('s2', 3_600_000)])
+  const clientId = await onLeader([leader], leader.openSession)
+  await onLeader([leader], () => leader.propose(1, { clientId, sequenceNum: 1 }))
+  await eventually(() => calls.s2 > 0)
+  t.is(calls.s2, 1)
+  t.true(calls.s1 >= 2)
+})
+
+test('after a failover, the retry of a faulty command does not succeed, and that of a correct one does', async (t) => {
+  const stored: unknown[] = []
+  const machine = untypedMachine(bankOf(), (bank, command: string) => ({
+    state: command === 'faulty' ? deposit(bank) : increment(bank),
+    response: bank.account.balance,
+  }))
+  const first = await startSoleVoter(t, machine, stored)
+  const open = async () => ({
+    clientId: await onLeader([first], first.openSession),
+    sequenceNum: 1,
+  })
+  const [correct, faulty] = [await open(), await open()]
+  await first.propose('correct')
+  await first.propose('correct', correct)
+  await first.propose('correct')
+  t.true(E.isLeft(await first.propose('faulty', faulty)))
+  const second = await startSoleVoter(t, machine, stored)
+  t.deepEqual(await second.propose('correct', correct), E.right(1))
+  t.like(await second.propose('faulty', faulty), { left: { _tag: 'OutcomeUnknown' } })
+  await t.throwsAsync(second.stopped, { message: /entry 7: state.account.balance was modified/ })
+})
