@@ -23,7 +23,7 @@ import {
 } from './Codec.ts'
 import { decodeReported, decodeValue, show } from './explain.ts'
 import type { NumericConstantName } from './NumericConstants.ts'
-import { MAX_ITEMS, ObservedMessage, ObservedState } from './Observed.ts'
+import { MAX_ITEMS, ObservedMessage, ObservedState, ServerId as Id } from './Observed.ts'
 import { parseJson } from './Json.ts'
 import {
   ACTIONS,
@@ -39,7 +39,7 @@ import {
 export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | NumericConstantName> &
   Required<Pick<TraceHeader, 'options'>>
 
-const CAPABILITIES = ['crash', 'meanwhile', 'shorten'] as const
+const CAPABILITIES = ['answers', 'anyRole', 'crash', 'meanwhile', 'shorten'] as const
 
 /** An optional adapter feature, which lets `fuzz` inject more kinds of faults. */
 export type AdapterCapability = (typeof CAPABILITIES)[number]
@@ -84,6 +84,16 @@ export interface AdapterEnvelope {
   /** The request that was sent, if this is a copy without its last entries. */
   readonly original?: AdapterEnvelope
 }
+
+/**
+ * Returns true for a message that forwards a client's request or its response. The specification has no such
+ * message, so it has only a sender and a recipient. The input that delivers it has the action ClientRequest.
+ */
+export const isForward = (envelope: AdapterEnvelope | undefined): boolean =>
+  envelope !== undefined && envelope.message.type === undefined
+
+/** The `type` of a forwarding message in the protocol, and the `action` of the event that delivers it. */
+const FORWARD = { type: 'Forward', action: 'HandleForward' } as const
 
 /** A request for one server to take a step. */
 export interface AdapterInput {
@@ -133,8 +143,11 @@ export const initText = (cluster: InitRequest): string => JSON.stringify({ init:
 
 export const resetText = JSON.stringify({ reset: true })
 
-const withNote = ({ message, note }: AdapterEnvelope): unknown =>
-  note === undefined ? message : { ...message, note }
+const withNote = ({ message, note }: AdapterEnvelope): unknown => ({
+  type: FORWARD.type,
+  ...message,
+  note,
+})
 
 /** Serializes the request for one server to take a step. */
 export const inputText = ({
@@ -148,7 +161,7 @@ export const inputText = ({
   JSON.stringify({
     event: {
       server,
-      action,
+      action: isForward(received) ? FORWARD.action : action,
       args,
       crash,
       ...(received && { message: withNote(received) }),
@@ -207,6 +220,11 @@ export const readReadyResponse = (
 ): E.Either<string, ReadyResponse | RejectedResponse> =>
   E.flatMap(parseJson(line), (value) => decodeResponse(ReadyResponse, value))
 
+const ForwardRoute = closed<{ readonly source?: ServerId; readonly dest: ServerId }>(
+  'a Forward message, whose contents belong in "note"',
+  { source: optional(Id), dest: required(Id) },
+)
+
 /** Decodes `sent[at]` of a response, separating the opaque `note` from the message. */
 const readEnvelope = (at: number, value: unknown): E.Either<string, AdapterEnvelope> => {
   const where = `sent[${at}]`
@@ -215,10 +233,14 @@ const readEnvelope = (at: number, value: unknown): E.Either<string, AdapterEnvel
       `${where} is ${show(value)}, expected a message (a JSON object); correct the value`,
     )
   const { note, ...rest } = value
-  const decoded = decodeReported(ObservedMessage, 'the message', rest)
+  const { type, ...route } = rest
+  const decoded: E.Either<string, ObservedMessage> =
+    type === FORWARD.type
+      ? decodeValue(ForwardRoute, 'the Forward message', route)
+      : decodeReported(ObservedMessage, 'the message', rest)
   if (E.isLeft(decoded)) return E.left(`${where}: ${decoded.left}`)
   const { dest } = decoded.right
-  if (dest === undefined || !('type' in decoded.right))
+  if (dest === undefined || !(type === FORWARD.type || 'type' in decoded.right))
     return E.left(`${where} is missing type or dest; add both so that the message can be delivered`)
   return E.right({ message: { ...decoded.right, dest }, ...(note !== undefined && { note }) })
 }
