@@ -38,7 +38,7 @@ const mutuallyExclusive = (keys: readonly string[]): JsonSchema => {
 type Leaf = Exclude<Form, Compound>
 type Compound = Extract<
   Form,
-  { readonly _tag: 'Nullable' | 'List' | 'Dictionary' | 'Closed' | 'Cases' }
+  { readonly _tag: 'Nullable' | 'OrObject' | 'List' | 'Dictionary' | 'Closed' | 'Cases' }
 >
 
 const leafSchema = (form: Leaf): JsonSchema => {
@@ -66,6 +66,8 @@ const schemaOf = (form: Form): JsonSchema => {
   switch (form._tag) {
     case 'Nullable':
       return { anyOf: [schemaOf(form.of), { type: 'null' }] }
+    case 'OrObject':
+      return { anyOf: [schemaOf(form.of), schemaOf(form.object)] }
     case 'List':
       return {
         type: 'array',
@@ -91,6 +93,8 @@ const partsOf = (form: Form): readonly Form[] => {
       return form.fields.map(([, field]) => field.form)
     case 'Cases':
       return [...form.cases.map(([, of]) => of), form.otherwise]
+    case 'OrObject':
+      return [form.of, form.object]
     case 'Nullable':
     case 'List':
     case 'Dictionary':

@@ -8,7 +8,8 @@ import type { Message } from '../../src/raft/Message.ts'
 import type { Index, ServerId, Term } from '../../src/raft/Scalars.ts'
 import type { InitRequest } from '../../src/trace/Adapter.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
-import type { CommandResults, ObservedArguments } from '../../src/trace/RaftTrace.ts'
+import type { ObservedArguments } from '../../src/trace/RaftTrace.ts'
+import type { CommandResults } from '../../src/trace/Requests.ts'
 
 interface ApplicationEvent {
   readonly server: ServerId

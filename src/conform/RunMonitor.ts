@@ -12,7 +12,8 @@ import { SAFETY_RULE_NAMES, type SafetyRule } from '../safety/Rules.ts'
 import type { SafetyViolation } from '../safety/SafetyResult.ts'
 import { completeRestartLine, completeStepLines, declarationsOf } from '../trace/Complete.ts'
 import { headerWith } from '../trace/Observe.ts'
-import { OPTIONS, type ReadMarks, type TraceLine } from '../trace/RaftTrace.ts'
+import { OPTIONS, type TraceLine } from '../trace/RaftTrace.ts'
+import type { ReadMarks } from '../trace/Requests.ts'
 
 /** A safety rule that the specification and the core both violate in a random run. */
 export interface RunViolation {

@@ -1,6 +1,7 @@
 /** Checks that an adapter's results name the commands that it was given. A misnamed result could not be checked. */
 import type { AdapterInput, EventResponse } from '../trace/Adapter.ts'
 import { show } from '../trace/explain.ts'
+import { commandOf } from '../trace/Requests.ts'
 
 /** The commands that one cluster has been given. */
 export interface SubmittedCommands {
@@ -23,7 +24,7 @@ export const createSubmittedCommands = (): SubmittedCommands => {
         commands.has(command) ||
         (state.log ?? state.logTail?.entries ?? []).some(({ value }) => value === command)
       for (const outcome of ['succeeded', 'failed'] as const) {
-        const unknown = results[outcome]?.find((command) => !isKnown(command))
+        const unknown = results[outcome]?.map(commandOf).find((command) => !isKnown(command))
         if (unknown === undefined) continue
         const latest = [...commands].at(-1)
         const example = latest === undefined ? '' : `, such as ${show(latest)}`

@@ -4,6 +4,7 @@ import { withoutPadding } from '../fuzz/CommandPadding.ts'
 import { lostMessageOf } from '../fuzz/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
+import { commandOf, servedIds } from '../trace/Requests.ts'
 import { abbreviate } from './Format.ts'
 
 const LANE_WIDTH = 4
@@ -95,16 +96,22 @@ const showStep = (line: TraceLine, before: ObservedState): string => {
   const input = message ? showMessage(message) + shortened : showLocalInput(line, before)
   const known = summaryOf(before)
   const isNewTerm = state.currentTerm !== before.currentTerm
-  const { begun = [], served = [] } = line.reads ?? {}
-  const { succeeded = [], failed = [] } = line.results ?? {}
+  const { begun = [], refused = [] } = line.reads ?? {}
+  const { arrived = [], succeeded = [], failed = [], unknown = [] } = line.results ?? {}
   const changes = [
     ...summaryOf(state).filter(
       (part) => !known.includes(part) || (isNewTerm && /^vote (?!none$)/.test(part)),
     ),
     ...begun.map((id) => `read ${id} begun`),
-    ...served.map((id) => `read ${id} served`),
-    ...succeeded.map((command) => `${withoutPadding(command)} succeeded`),
+    ...servedIds(line.reads).map((id) => `read ${id} served`),
+    ...refused.map((id) => `read ${id} refused`),
+    // The input already shows a command that a leader appends as it arrives.
+    ...arrived
+      .filter((command) => command !== line.args?.v)
+      .map((command) => `${withoutPadding(command)} arrived`),
+    ...succeeded.map((result) => `${withoutPadding(commandOf(result))} succeeded`),
     ...failed.map((command) => `${withoutPadding(command)} failed`),
+    ...unknown.map((command) => `${withoutPadding(command)} has an unknown outcome`),
   ]
   const crash =
     line.interrupted === true && line.action !== 'Restart' ? ', cut short by a crash' : ''

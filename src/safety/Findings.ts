@@ -15,7 +15,7 @@ export interface TraceLocation {
  * to be real.
  */
 export type FactAssumption =
-  Exclude<Completeness, 'changes'> | 'causal' | 'real-time' | 'fixed' | 'on-append'
+  Exclude<Completeness, 'changes' | 'outcomes'> | 'causal' | 'real-time' | 'fixed' | 'on-append'
 
 /** A trace line that is cited as evidence. */
 export interface Witness extends TraceLocation {

@@ -23,6 +23,7 @@ import { logsAllServers, possibleConfigurations } from './Quorums.ts'
 import { READ_RULES, type SafetyRule } from './Rules.ts'
 import { atLeast, knownEqual } from './Unknown.ts'
 import { isQuorum } from './Voters.ts'
+import { servedIds } from '../trace/Requests.ts'
 
 /** If these rules hold, a leader that a quorum still follows has every committed entry. */
 const READ_INDEX_PREMISES: readonly SafetyRule[] = [
@@ -112,8 +113,8 @@ const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead |
   // If a crash cuts a read short, the line shows the restarted server, whose state would look stale.
   const isLeaseRead = actions.includes('ServeLeaseRead') && !step.restarts
   if (marks?.served !== undefined && !(isLeaseRead && marks.served.length === 0)) {
-    const reads = marks.served.map((id) => server.reads.get(id))
-    for (const id of marks.served) server.reads.delete(id)
+    const reads = servedIds(marks).map((id) => server.reads.get(id))
+    for (const id of servedIds(marks)) server.reads.delete(id)
     return reads
   }
   if (actions.includes('ServeRead') || mayHideLeaseRead(monitor, step))

@@ -56,6 +56,7 @@ export type WitnessReplay = (rule: SafetyRule, witness: readonly Witness[]) => b
 const FACT_ASSUMPTIONS: readonly FactAssumption[] = [
   'steps',
   'received',
+  'arrivals',
   'causal',
   'real-time',
   'fixed',

@@ -17,6 +17,7 @@ import {
   SUCCESS_RULE,
 } from './SuccessQuorums.ts'
 import { WINDOW_SIZE } from './Window.ts'
+import { commandOf } from '../trace/Requests.ts'
 
 const copiesOf = ({ commands }: ResultContext, { hash }: ReportedSuccess) =>
   commands.find(hash)?.byTerm ?? []
@@ -216,7 +217,7 @@ export const createSuccessCheck = (context: ResultContext) => {
       const isAlone = onlyConcernsClients(step.line)
       if (!isAlone && early.size > 0) resume(step)
       if (!isAlone) steps++
-      for (const command of step.line.results?.succeeded ?? [])
+      for (const command of step.line.results?.succeeded?.map(commandOf) ?? [])
         if (isAlone) postpone(successIn(step, command))
         else judge(successIn(step, command))
     },

@@ -27,13 +27,12 @@ import { MAX_ITEMS, ObservedMessage, ObservedState, ServerId as Id } from './Obs
 import { parseJson } from './Json.ts'
 import {
   ACTIONS,
-  CommandResults,
   Implementation,
   type ObservedArguments,
   OPTIONS,
-  ReadMarks,
   type TraceHeader,
 } from './RaftTrace.ts'
+import { CommandResults, ReadMarks } from './Requests.ts'
 
 /** The cluster to create at the start of a run. Every server begins in its initial state. */
 export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | NumericConstantName> &

@@ -7,12 +7,14 @@ import { ACTIONS, namesOf, type ObservedArguments, type TraceLine } from './Raft
 
 /**
  * Returns an error message if the line has an argument that none of its actions takes, an argument
- * `N` that several of them take, or a state machine digest without its index. Returns null
+ * `N` that several of them take, or a `digest` or `executed` without its index. Returns null
  * otherwise.
  */
 export const checkArguments = (line: TraceLine): string | null => {
   if (line.digest !== undefined && line.state?.lastApplied === undefined)
     return 'the line has a digest but no state.lastApplied; add lastApplied to show which entries the digest covers'
+  if (line.executed !== undefined && line.state?.lastApplied === undefined)
+    return 'the line has "executed" but no state.lastApplied; add lastApplied to show which entries have been applied'
   const { earlierDigests } = line
   const applied = line.state?.lastApplied ?? 0
   // A negative lastApplied is a deviation, and says nothing about the digests.

@@ -16,6 +16,7 @@ export type Form =
   | { readonly _tag: 'Constant'; readonly value: string | number | true }
   | { readonly _tag: 'Name'; readonly names: readonly string[] }
   | { readonly _tag: 'Nullable'; readonly of: Form }
+  | { readonly _tag: 'OrObject'; readonly of: Form; readonly object: ClosedForm }
   | ({ readonly _tag: 'List'; readonly of: Form } & ListBounds)
   | { readonly _tag: 'Dictionary'; readonly of: Form }
   | ClosedForm
@@ -307,6 +308,18 @@ export const closed = <A extends object>(
   }
   return codec(OBJECT, form, is, explainClosed(byKey, atMostOne))
 }
+
+/** Accepts a string, or an object that says more about it. */
+export const orObject = <A>(of: Codec<string>, object: Codec<A, ClosedForm>): Codec<string | A> =>
+  codec(
+    `${of.name}, or ${object.form.name} (${OBJECT})`,
+    { _tag: 'OrObject', of: of.form, object: object.form },
+    (value): value is string | A => of.is(value) || object.is(value),
+    (value, context) =>
+      isObject(value)
+        ? E.flatMap(object.validate(value, context), () => t.failure(value, context))
+        : t.failure(value, context),
+  )
 
 /**
  * Accepts a tagged union of objects that allow no unknown keys. The value of key `by` selects a

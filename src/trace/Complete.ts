@@ -11,7 +11,8 @@ import { applied } from '../raft/StateMachine.ts'
 import { digestOf } from './Digest.ts'
 import { type LoggedStep, restartLine, snapshotOf, stepLines } from './Observe.ts'
 import type { ObservedState } from './Observed.ts'
-import type { CommandResults, LineOrder, ReadMarks, TraceHeader, TraceLine } from './RaftTrace.ts'
+import type { LineOrder, TraceHeader, TraceLine } from './RaftTrace.ts'
+import type { CommandResults, ReadMarks } from './Requests.ts'
 
 const changesMembership = ({ options }: Constants): boolean =>
   options.JointConsensus || options.SingleServerChanges

@@ -19,6 +19,7 @@ import {
   flag,
   list,
   name,
+  nullable,
   optional,
   required,
   text,
@@ -34,6 +35,7 @@ import {
   Positive,
   ServerId,
 } from './Observed.ts'
+import { AppliedEntry, CommandResults, ReadMarks } from './Requests.ts'
 
 export const FORMAT = 'raft-trace'
 export const VERSION = 1
@@ -51,22 +53,6 @@ export const isGenerated = ({ implementation }: TraceHeader): boolean =>
  * `j` belongs to that action.
  */
 export type ObservedArguments = Partial<Omit<Arguments, 'i' | 'm'>>
-
-/** IDs of read-only requests. An ID must be unique among the pending reads of its server. */
-export interface ReadMarks {
-  readonly begun?: readonly string[]
-  readonly served?: readonly string[]
-}
-
-/**
- * The outcomes that a server reports to its clients. A command is named as in an entry's `value`, once
- * for each request. A command whose outcome is unknown is not listed.
- */
-export interface CommandResults {
-  readonly succeeded?: readonly string[]
-  /** The commands that will never take effect. */
-  readonly failed?: readonly string[]
-}
 
 /** The entry of a committed membership change that the application has rejected. */
 export interface RejectedChange {
@@ -95,9 +81,13 @@ export interface TraceLine {
   readonly digest?: string
   /** The digests at the indexes just before `state.lastApplied`, in order, if the step applied several. */
   readonly earlierDigests?: readonly string[]
-  /** The reads that begin and are served in this step. */
+  /** The last command that the state machine has executed through `state.lastApplied`, or null for none. */
+  readonly executed?: string | null
+  /** The effects of commands that the server has applied. */
+  readonly applied?: readonly AppliedEntry[]
+  /** The reads that begin or are answered in this step. */
   readonly reads?: ReadMarks
-  /** The commands whose clients are given a definite result in this step. */
+  /** The commands that arrive or are answered in this step. */
   readonly results?: CommandResults
   /** The membership changes that the server applied in this step, but that the application rejected. */
   readonly rejectedChanges?: readonly RejectedChange[]
@@ -114,7 +104,7 @@ export interface LineLocation {
   readonly line: number
 }
 
-const COMPLETENESS = ['changes', 'steps', 'received'] as const
+const COMPLETENESS = ['changes', 'steps', 'received', 'arrivals', 'outcomes'] as const
 const LINE_ORDERS = ['per-server', 'causal', 'real-time'] as const
 const MEMBERSHIPS = ['fixed', 'on-append', 'on-apply'] as const
 
@@ -195,11 +185,18 @@ const targetsServer = (name: ActionName): boolean =>
 export const namesOf = ({ action, actions }: TraceLine): readonly ActionName[] =>
   actions ?? (action === undefined ? [] : [action])
 
-const KEYS_WITHOUT_STEP: ReadonlySet<string> = new Set(['server', 'group', 'results', 'note'])
+const KEYS_WITHOUT_STEP: ReadonlySet<string> = new Set([
+  'server',
+  'group',
+  'applied',
+  'results',
+  'note',
+])
 
-/** Returns true for a line that only reports results. Unlike other lines without an action, it is not a step. */
+/** Returns true for a line that only has `results` or `applied`. Unlike other lines without an action, it is not a step. */
 export const onlyReportsResults = (line: TraceLine): boolean =>
-  line.results !== undefined && Object.keys(line).every((key) => KEYS_WITHOUT_STEP.has(key))
+  (line.results ?? line.applied) !== undefined &&
+  Object.keys(line).every((key) => KEYS_WITHOUT_STEP.has(key))
 
 /**
  * Returns the message recipient that `args.j` names. Returns undefined if `args.j` is absent or is
@@ -220,16 +217,6 @@ export const sendCount = (line: TraceLine): number | undefined =>
 export const OPTIONS = Object.keys(optionsNamed([])) as readonly OptionName[]
 
 const Action = name(ACTIONS)
-const ReadIds = list(text('a read ID (a string)'), { unique: true })
-export const ReadMarks = closed<ReadMarks>('read marks', {
-  begun: optional(ReadIds),
-  served: optional(ReadIds),
-})
-
-export const CommandResults = closed<CommandResults>('results of commands', {
-  succeeded: optional(list(Command)),
-  failed: optional(list(Command)),
-})
 
 const RejectedChange = closed<RejectedChange>('a rejected change', {
   index: required(Positive),
@@ -276,6 +263,8 @@ export const TraceLine = closed<TraceLine>(
     sent: optional(list(ObservedMessage, { max: MAX_ITEMS })),
     digest: optional(text('a digest (a string)')),
     earlierDigests: optional(list(text('a digest (a string)'))),
+    executed: optional(nullable(Command)),
+    applied: optional(list(AppliedEntry)),
     reads: optional(ReadMarks),
     results: optional(CommandResults),
     rejectedChanges: optional(list(RejectedChange)),

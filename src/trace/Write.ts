@@ -28,6 +28,8 @@ const inOrder = (form: Form, value: unknown): unknown => {
   switch (form._tag) {
     case 'Closed':
       return closedForm(form, value)
+    case 'OrObject':
+      return closedForm(form.object, value)
     case 'Cases':
       return closedForm(chosenCase(form, value), value)
     case 'Dictionary':

@@ -1,7 +1,7 @@
 /** Tests that a violation lists the declarations that it depends on. */
 import test from 'ava'
 import type { SafetyViolation, TraceAssumption } from '../../src/safety/SafetyResult.ts'
-import type { TraceHeader } from '../../src/trace/RaftTrace.ts'
+import type { Completeness, TraceHeader } from '../../src/trace/RaftTrace.ts'
 import { sweep } from '../Sweep.ts'
 import { FAULTS, faultyRun } from './adversary/Faults.ts'
 import { thin } from './adversary/thin.ts'
@@ -12,7 +12,8 @@ const DECLARED = { complete: ['changes', 'steps', 'received'], order: 'real-time
 
 /** Returns the header without any declaration that the violation does not list. */
 const weaken = (header: TraceHeader, { assumptions }: SafetyViolation): TraceHeader => {
-  const lists = (name: TraceAssumption): boolean => assumptions.includes(name)
+  const lists = (name: TraceAssumption | Completeness): boolean =>
+    assumptions.some((each) => each === name)
   return {
     ...header,
     complete: (header.complete ?? []).filter(lists),

@@ -33,6 +33,8 @@ export const accepted = (form: Form): fc.Arbitrary<unknown> => {
       return fc.constantFrom(...form.names)
     case 'Nullable':
       return fc.option(accepted(form.of))
+    case 'OrObject':
+      return fc.oneof(accepted(form.of), accepted(form.object))
     case 'List': {
       // If no names are allowed, the only valid list is the empty one.
       const bounds = { minLength: form.min, maxLength: 3 }

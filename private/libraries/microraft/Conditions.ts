@@ -3,6 +3,7 @@ import type { RunResult } from '../../../src/fuzz/AdapterRun.ts'
 import { termAt } from '../../../src/fuzz/search/InputClasses.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { servedIds } from '../../../src/trace/Requests.ts'
 import {
   atLastStep,
   changeIndexesOf,
@@ -56,7 +57,7 @@ export const halfCommits = (run: Pick<RunResult, 'lines'>): boolean =>
 /** Returns true if a leader has just served a read that exactly half of four or more voters confirmed. */
 export const halfConfirmsRead = ({ lines }: Pick<RunResult, 'lines'>): boolean => {
   const { server: leader, state = {}, reads } = lines.at(-1) ?? {}
-  const read = reads?.served?.at(-1) ?? ''
+  const read = servedIds(reads).at(-1) ?? ''
   // The adapter names each read after its term and its round.
   const [term, round = Infinity] = read.split('.').map(Number)
   const begunAt = lines.findIndex((line) => line.reads?.begun?.includes(read))

@@ -2,6 +2,7 @@
 import deepEqual from 'deep-eql'
 import type { ObservedEntry } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { servedIds } from '../../../src/trace/Requests.ts'
 import { receivedAs } from '../runner/FailedStep.ts'
 
 type Lines = readonly TraceLine[]
@@ -47,7 +48,7 @@ const appendOf = (lines: Lines) => {
  * show when a follower's read reaches the leader, so such a read can have had any index.
  */
 export const followsEarlierRead = (lines: Lines): boolean => {
-  const [id = ''] = lines.at(-1)?.reads?.served ?? []
+  const [id = ''] = servedIds(lines.at(-1)?.reads)
   const begins = lines.filter(({ reads }) => reads?.begun)
   const position = begins.findIndex(({ reads }) => reads?.begun?.includes(id))
   const read = begins[position]?.state

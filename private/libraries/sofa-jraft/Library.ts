@@ -2,6 +2,7 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { run, runOrThrow, withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { servedIds } from '../../../src/trace/Requests.ts'
 import { BUILD_ROOT, emptyDirectory } from '../../../test/integrations/recorders/suites/Tools.ts'
 import { sendsTimeoutNow } from '../runner/FailedStep.ts'
 import type { Library, ThreadedHarness } from '../runner/Library.ts'
@@ -62,7 +63,7 @@ const reproducer = (name: string) => async (isFixed: boolean) => {
 }
 
 const isLeaseRead = (lines: readonly TraceLine[]): boolean =>
-  lines.at(-1)?.reads?.served?.some((id) => id.startsWith('lease')) === true
+  servedIds(lines.at(-1)?.reads).some((id) => id.startsWith('lease'))
 
 /** Returns the servers that have responded to the latest read round in the lines of a leader's term. */
 const confirmersIn = (lines: readonly TraceLine[]): readonly (string | undefined)[] => {

@@ -12,7 +12,8 @@ import type {
   ObservedMessage,
   ObservedState,
 } from '../../trace/Observed.ts'
-import type { ReadMarks, TraceLine } from '../../trace/RaftTrace.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { servedIds, type ReadMarks } from '../../trace/Requests.ts'
 import { sameStructure } from '../sameStructure.ts'
 
 /** Values by their names, such as `commitIndex`, `nextIndex[s2]`, `log[3]` and `sent[1]`. */
@@ -40,8 +41,8 @@ const variableFields = (variables: Omit<ObservedState, 'log' | 'logTail'>): read
 const sentFields = (sent: readonly ObservedMessage[]): readonly Field[] =>
   sent.map((message, k) => [`sent[${k + 1}]`, message])
 
-const readFields = ({ begun = [], served = [] }: ReadMarks = {}): readonly Field[] =>
-  Object.entries({ begun, served })
+const readFields = (reads: ReadMarks = {}): readonly Field[] =>
+  Object.entries({ begun: reads.begun ?? [], served: servedIds(reads) })
     .filter(([, ids]) => ids.length > 0)
     .map(([name, ids]) => [`reads.${name}`, ids.toSorted()])
 

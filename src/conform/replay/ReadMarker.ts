@@ -2,7 +2,7 @@
 import type { Label } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Scalars.ts'
 import type { Server } from '../../raft/Server.ts'
-import type { ReadMarks } from '../../trace/RaftTrace.ts'
+import type { ReadMarks } from '../../trace/Requests.ts'
 
 /**
  * Returns a function that gives the `reads` field of each step in turn. The specification has read rounds

@@ -3,7 +3,7 @@
  * correct, so each run looks only for a wrong result, and needs some result to show that the adapter reports them.
  */
 import type { Index, ServerId } from '../../raft/Scalars.ts'
-import type { CommandResults } from '../../trace/RaftTrace.ts'
+import { commandOf, type CommandResults } from '../../trace/Requests.ts'
 import type { GalleryBug } from './GalleryBug.ts'
 import {
   abortRun,
@@ -40,7 +40,7 @@ interface WaitingCommand {
 /** Returns the submitted commands with a result of this kind. Under other names, a wrong result would go unnoticed. */
 const reported = (c: GalleryCluster, kind: keyof CommandResults): readonly string[] =>
   c.steps
-    .flatMap(({ results }) => results?.[kind] ?? [])
+    .flatMap(({ results }) => results?.[kind]?.map(commandOf) ?? [])
     .filter((command) => c.inputs.some(({ args }) => args?.v === command))
 
 const hasSucceeded = (c: GalleryCluster, commands: readonly WaitingCommand[]): boolean =>

@@ -8,6 +8,7 @@ import {
 import type { GallerySubject } from '../../../src/fuzz/gallery/GalleryBug.ts'
 import { NO_RESULTS, resultBugs } from '../../../src/fuzz/gallery/Results.ts'
 import { coreSubject, outcomesFor } from './coreSubject.ts'
+import { commandOf } from '../../../src/trace/Requests.ts'
 
 const NAMES = resultBugs.map(({ name }) => name)
 
@@ -104,7 +105,10 @@ test('results under other names than the commands do not pass a test', async (t)
     const response = await ask(input)
     if (!('state' in response)) return response
     const { succeeded, failed } = response.results ?? {}
-    return { ...response, results: { succeeded: rename(succeeded), failed: rename(failed) } }
+    return {
+      ...response,
+      results: { succeeded: rename(succeeded?.map(commandOf)), failed: rename(failed) },
+    }
   }
   t.deepEqual(await outcomesFor({ begin, ask: renaming }, 'FailureOnSteppingDown'), [NO_RESULTS])
 })

@@ -106,6 +106,8 @@ export const thin = (
     changes: perLine === 0 && lossRate === 0,
     steps: !cut && lossRate === 0,
     received: keepsMessages && lossRate === 0,
+    arrivals: false,
+    outcomes: false,
   }
   // A declaration that is still true is optional, so it is sometimes dropped too. The
   // exception is on-apply, without which ChangeAfterOwnCommit applies.
