@@ -1,9 +1,11 @@
 /**
  * The store's HTTP API, described in docs/internals/example-store.md. Every response body is one
- * line of JSON.
+ * line of JSON, except for a backup.
  */
 import { isUtf8 } from 'node:buffer'
-import type { IncomingMessage, RequestListener } from 'node:http'
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { type Entry, toEntries } from 'raft-conformance'
 import { isLoopback, type NodeError, type NodeResult } from 'raft-conformance/node'
@@ -87,6 +89,8 @@ const route = (
   switch (`${method} ${path}`) {
     case 'GET /status':
       return statusOf(node).then(E.right)
+    case 'GET /backup':
+      return node.backup().then(E.map((backup) => Readable.from(backup, { highWaterMark: 1 })))
     case 'POST /sessions':
       return node.openSession()
     case 'PUT /leader':
@@ -180,18 +184,40 @@ const respond = async (
   if (result === undefined)
     return errorResponse(
       404,
-      'expected /keys/KEY, POST /sessions, PUT /leader, PUT /voters or GET /status',
+      'expected /keys/KEY, POST /sessions, PUT /leader, PUT /voters, GET /backup or GET /status',
     )
   return E.isRight(result)
     ? resultResponse(result.right)
     : failureResponse(result.left, scheme, url)
 }
 
+/**
+ * Returns a function that starts to send a backup, or returns false if it is still sending another one.
+ * Each backup keeps an old state in memory for as long as its client takes to read it.
+ */
+const createBackupSender = () => {
+  let isSending = false
+  const onEnd = (): void => void (isSending = false)
+  return (backup: Readable, response: ServerResponse): boolean => {
+    if (isSending) return false
+    isSending = true
+    // An error closes the connection, from which the client learns that the backup is incomplete.
+    pipeline(backup, response).then(onEnd, onEnd)
+    return true
+  }
+}
+
 /** Returns the HTTP request handler for a running server. */
 export const createApiHandler = (node: StoreNode, scheme: Scheme): RequestListener => {
   const server = { node, writer: createWriter(node), scheme }
+  const sendBackup = createBackupSender()
   return (request, response) => {
     const send = ([status, json, location]: Response): void => {
+      if (json instanceof Readable) {
+        if (!sendBackup(json, response))
+          send(errorResponse(503, 'another backup is in progress; retry later'))
+        return
+      }
       response.statusCode = status
       if (location !== undefined) response.setHeader('location', location)
       response.setHeader('content-type', 'application/json').end(`${JSON.stringify(json)}\n`)

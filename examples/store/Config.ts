@@ -18,9 +18,9 @@ const integerIn = (min: number, max: number) => {
 const fields = {
   /** The server's id, in the form NAME@HOST:PORT. Peers connect to PORT, and clients to PORT + 1. */
   id: t.string,
-  /** The name of the cluster. Only `init` uses it. */
+  /** The name of the cluster. Only `init` and `restore` use it. */
   cluster: t.string,
-  /** The voters with which the cluster was created, even if this server joins later. Only `init` uses them. */
+  /** The voters with which the cluster was created, even if this server joins later. `start` ignores them. */
   initialVoters: t.readonlyArray(t.string, 'a list of server ids'),
   /** The data directory, which holds the journal. */
   directory: t.string,

@@ -18,6 +18,7 @@ import { LOOPBACK } from '../../examples/store/cluster/Cluster.ts'
 import { readJournal } from '../../src/node/journal/Journal.ts'
 import { auditDeclarations, readLocatedLines } from '../integrations/recorders/Declarations.ts'
 import { TEST_TIMEOUT_MS } from '../Timeout.ts'
+import { runStore } from './runStore.ts'
 import { createTestCluster } from './TestCluster.ts'
 
 const jsonLines = (...values: unknown[]): string =>
@@ -207,6 +208,8 @@ test('with TLS, a client needs a signed certificate, and a peer needs one that m
       'null\n',
     ),
   )
+  const backUp = ['backup', join(directory, 's1.json'), join(directory, 'backup')]
+  await waitFor('a backup', () => Promise.resolve(runStore(...backUp).status === 0))
   for (const credentials of [{}, forged]) await t.throwsAsync(read(credentials, '/status'))
   const dest = cluster.idOf('s1')
   const { journalId } = readJournal(join(directory, 's2', 'journal')).identity

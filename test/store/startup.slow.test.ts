@@ -1,27 +1,12 @@
 /** Tests that a store process refuses to start if it could lose data or its configuration is invalid. */
-import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { Config } from '../../examples/store/Config.ts'
 import { sendWithRetry, waitFor } from '../../examples/store/cluster/Client.ts'
-import { TEST_TIMEOUT_MS } from '../Timeout.ts'
+import { assertRefused, runStore } from './runStore.ts'
 import { temporaryDirectory } from './temporaryDirectory.ts'
 import { createTestCluster } from './TestCluster.ts'
-
-const runStore = (...args: string[]) =>
-  spawnSync(process.execPath, ['build/examples/store/main.js', ...args], {
-    encoding: 'utf8',
-    timeout: TEST_TIMEOUT_MS,
-  })
-
-/** Asserts that the command exits with code 2 and prints nothing but one matching line. */
-const assertRefused = (t: ExecutionContext, args: readonly string[], message: RegExp): void => {
-  const { status, stdout, stderr } = runStore(...args)
-  t.deepEqual({ status, stdout }, { status: 2, stdout: '' }, stderr)
-  t.regex(stderr, /^.+\n$/)
-  t.regex(stderr, message)
-}
 
 const writeConfig = (directory: string, name: string, overrides: Partial<Config>): string => {
   const file = join(directory, `${name}.json`)

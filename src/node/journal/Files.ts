@@ -1,13 +1,14 @@
 /** The file operations that the journal and the trace share. None follows a link that someone has planted. */
 import fs from 'node:fs'
 import { constants } from 'node:os'
+import { promisify } from 'node:util'
 import * as t from 'io-ts'
 import { PRIVATE_MODE } from './Permissions.ts'
 
 export const IS_WINDOWS = process.platform === 'win32'
 
 /** Opens a path for syncing. Windows needs write access, which other systems do not grant for a directory. */
-export const openForSync = (path: string): number => fs.openSync(path, IS_WINDOWS ? 'r+' : 'r')
+const openForSync = (path: string): number => fs.openSync(path, IS_WINDOWS ? 'r+' : 'r')
 
 /** Syncs a file or a directory. The latter makes the creation or renaming of its files durable. */
 export const syncPath = (path: string): void => {
@@ -17,6 +18,12 @@ export const syncPath = (path: string): void => {
   } finally {
     fs.closeSync(fd)
   }
+}
+
+/** Like `syncPath`, but without blocking the event loop. */
+export const syncPathInBackground = async (path: string): Promise<void> => {
+  const fd = openForSync(path)
+  await promisify(fs.fsync)(fd).finally(() => fs.closeSync(fd))
 }
 
 /** Throws if a file that is written in place is a symbolic link, through which the writes could go anywhere. */
@@ -34,6 +41,20 @@ export const rejectLink = (path: string): void => {
  */
 export const openUnlessLink = (path: string, flags: number): number =>
   fs.openSync(path, flags | fs.constants.O_NOFOLLOW, PRIVATE_MODE)
+
+/** Opens a file whose parts are read on demand, but throws ELOOP if it is a symbolic link. */
+export const openBytes = (path: string) => {
+  const { size: length } = fs.statSync(path)
+  const fd = openUnlessLink(path, fs.constants.O_RDONLY)
+  const subarray = (start: number, end: number): Uint8Array => {
+    const bytes = Buffer.allocUnsafe(Math.min(end, length) - start)
+    // A short read must not pass for a torn write.
+    if (fs.readSync(fd, bytes, 0, bytes.length, start) < bytes.length)
+      throw new Error(`${path} could not be read at byte ${start}. Check the disk.`)
+    return bytes
+  }
+  return { length, subarray, [Symbol.dispose]: () => fs.closeSync(fd) }
+}
 
 /**
  * Truncates a file to `length` bytes, but throws ELOOP if it is a symbolic link. It opens the file again,

@@ -12,8 +12,21 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { serverIdCodec } from '../../raft/Codecs.ts'
 import { serverSet } from '../../raft/Configuration.ts'
-import { IS_WINDOWS, openUnlessLink, rejectLink, syncPath, truncateUnlessLink } from './Files.ts'
-import { decodeJournal, FORMAT, type JournalCorruption, PREVIOUS_FORMAT } from './JournalFormat.ts'
+import {
+  IS_WINDOWS,
+  openBytes,
+  openUnlessLink,
+  rejectLink,
+  syncPath,
+  truncateUnlessLink,
+} from './Files.ts'
+import {
+  BACKUP_FORMAT,
+  decodeJournal,
+  FORMAT,
+  type JournalCorruption,
+  PREVIOUS_FORMAT,
+} from './JournalFormat.ts'
 import { openWriter, temporaryOf, writeJournal } from './JournalWriter.ts'
 import { addPiece } from '../storage/Pieces.ts'
 import {
@@ -107,14 +120,12 @@ export const storedIdentity = (identity: ServerIdentity): ServerIdentity => {
   }
 }
 
-/**
- * Creates the data directory of a new server, including any missing parents. Call this function once
- * per server id, and never to recover from a lost disk. A server that returns without its data can vote
- * twice in a term and help to overwrite committed entries, so the peers that know its id refuse it.
- *
- * @throws Error if the identity is invalid, the directory already has a journal, or I/O fails
- */
-export const createJournal = (directory: string, identity: ServerIdentity): void => {
+/** Like `createJournal`, but the journal begins with `changes`. */
+export const createJournalWith = (
+  directory: string,
+  identity: ServerIdentity,
+  changes: readonly unknown[],
+): void => {
   const stored = storedIdentity(identity)
   const absolute = resolveDirectory(directory)
   const firstCreated = fs.mkdirSync(absolute, { recursive: true }) ?? absolute
@@ -125,7 +136,7 @@ export const createJournal = (directory: string, identity: ServerIdentity): void
       throw new Error(
         `${directory} already has a journal. Start that server, or use another directory.`,
       )
-    writeJournal(path, { identity: stored, peers: [] }, [])
+    writeJournal(path, { identity: stored, peers: [] }, changes)
     // NTFS logs directory changes in order, so the new parents are already durable.
     if (IS_WINDOWS) return
     for (let child = absolute; child !== dirname(firstCreated); child = dirname(child))
@@ -135,29 +146,22 @@ export const createJournal = (directory: string, identity: ServerIdentity): void
   }
 }
 
+/**
+ * Creates the data directory of a new server, including any missing parents. Call this function once
+ * per server id, and never to recover from a lost disk. A server that returns without its data can vote
+ * twice in a term and help to overwrite committed entries, so the peers that know its id refuse it.
+ *
+ * @throws Error if the identity is invalid, the directory already has a journal, or I/O fails
+ */
+export const createJournal = (directory: string, identity: ServerIdentity): void =>
+  createJournalWith(directory, identity, [])
+
 /** Returns an error that says where a journal is damaged, and what to do. */
 export const damageError = (path: string, { line, problem, isTail }: JournalCorruption): Error =>
   new Error(
     `${path}:${line}: ${problem}. ${REPLACE_SERVER} If the other servers have no quorum, see ` +
       (isTail === true ? 'repairJournal.' : 'forceNewCluster and its setting discardDamage.'),
   )
-
-const decodeFile = (path: string) => {
-  const { size: length } = fs.statSync(path)
-  const fd = openUnlessLink(path, fs.constants.O_RDONLY)
-  const subarray = (start: number, end: number): Buffer => {
-    const bytes = Buffer.allocUnsafe(Math.min(end, length) - start)
-    // A short read must not pass for a torn write.
-    if (fs.readSync(fd, bytes, 0, bytes.length, start) < bytes.length)
-      throw new Error(`${path} could not be read at byte ${start}. Check the disk.`)
-    return bytes
-  }
-  try {
-    return decodeJournal({ length, subarray })
-  } finally {
-    fs.closeSync(fd)
-  }
-}
 
 /** Reads the journal up to any damage, without changing it. Throws unless its base is intact. */
 export const readJournal = (path: string) => {
@@ -166,9 +170,14 @@ export const readJournal = (path: string) => {
       `${path}:${line}: ${problem}. The journal cannot be recovered. ${REPLACE_SERVER}`,
     )
   }
-  const { payloads, length, last, damage } = decodeFile(path)
+  using bytes = openBytes(path)
+  const { payloads, length, last, damage } = decodeJournal(bytes)
   const [first] = payloads
   if (first === undefined) return fail(1, damage?.problem ?? 'the first record is incomplete')
+  if (versionCodec.is(first) && first.format === BACKUP_FORMAT)
+    throw new Error(
+      `${path} is a backup. Move it away, and start a new cluster with restoreBackup.`,
+    )
   if (versionCodec.is(first) && first.format !== FORMAT && first.format !== PREVIOUS_FORMAT)
     throw new Error(
       `${path}:1: the journal has the format "${first.format}", but this version reads only ` +

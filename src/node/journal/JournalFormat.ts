@@ -18,6 +18,8 @@ import { parse } from 'fp-ts/lib/Json.js'
 export const FORMAT = 'raft-journal 4'
 /** This format has neither a `journalId` nor `peers`. Opening a journal migrates it. */
 export const PREVIOUS_FORMAT = 'raft-journal 3'
+/** A backup has the same kind of records, but no server can start from it. */
+export const BACKUP_FORMAT = 'raft-backup 1'
 
 const FIELD_BYTES = 9
 const HEADER_BYTES = 4 * FIELD_BYTES
@@ -83,12 +85,15 @@ export interface JournalCorruption {
   readonly isTail?: boolean
 }
 
-/** Decodes the record at `start`. Returns null if the record is torn. */
-const decodeRecord = (
+/** Decodes the record at `start`, and finds its end. Returns null if the record is torn. */
+export const decodeRecord = (
   bytes: Bytes,
   start: number,
   previous: LastRecord,
-): E.Either<string, { readonly payload: Buffer; readonly last: LastRecord } | null> => {
+): E.Either<
+  string,
+  { readonly json: string; readonly end: number; readonly last: LastRecord } | null
+> => {
   const number = previous.number + 1
   const header = bufferAt(bytes, start, HEADER_BYTES).toString('latin1')
   if (header.length < HEADER_BYTES)
@@ -106,7 +111,11 @@ const decodeRecord = (
       ? E.left('the record is shorter than its header says')
       : E.right(null)
   return terminator === NEWLINE && crc32(payload, previous.crc) === crc
-    ? E.right({ payload, last: { number, crc } })
+    ? E.right({
+        json: payload.toString(),
+        end: start + HEADER_BYTES + length + 1,
+        last: { number, crc },
+      })
     : E.left('the record does not match its checksum')
 }
 
@@ -128,8 +137,8 @@ export const decodeJournal = (bytes: Bytes): JournalContents => {
       return { payloads, length, last, damage }
     }
     if (record.right === null) return { payloads, length, last }
-    payloads.push(E.toUnion(parse(record.right.payload.toString())))
-    length += HEADER_BYTES + record.right.payload.length + 1
+    payloads.push(E.toUnion(parse(record.right.json)))
+    length = record.right.end
     last = record.right.last
   }
 }

@@ -12,9 +12,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import {
   appendText,
   isOutOfSpace,
-  openForSync,
   openUnlessLink,
   syncPath,
+  syncPathInBackground,
   truncateUnlessLink,
 } from './Files.ts'
 import { encodeRecord, FORMAT, type LastRecord, noRecord } from './JournalFormat.ts'
@@ -26,7 +26,7 @@ import type { PeerJournal, ServerIdentity, StableStorage } from '../storage/Stor
 /** The bytes of a new file after which the event loop gets to run. */
 const BYTES_PER_TURN = 256 * 1024
 /** The unsynced size at which a new file is synced. One large sync at the end would delay the log's syncs. */
-const MAX_UNSYNCED_BYTES = 4 * 1024 * 1024
+export const MAX_UNSYNCED_BYTES = 4 * 1024 * 1024
 
 /** A file that is open for appending records. */
 interface RecordFile {
@@ -254,8 +254,7 @@ const switchTo = async (journal: OpenJournal, path: string, file: RecordFile): P
   try {
     fs.closeSync(oldFd) // Windows cannot replace a file that is open.
     await promisify(fs.rename)(temporaryOf(path), path)
-    const directory = openForSync(dirname(path))
-    await promisify(fs.fsync)(directory).finally(() => fs.closeSync(directory))
+    await syncPathInBackground(dirname(path))
   } catch (cause) {
     throw (journal.installError = E.toError(cause))
   }
