@@ -61,8 +61,19 @@ export const receivesUnloggedSend = (
   )
 }
 
-export const omitsMessages = ({ line, neverLogs }: OmissionEvidence): boolean =>
+const SENT_FIELDS = ['prevLogIndex', 'entries', 'leaderCommit', 'matchIndex', 'voteGranted']
+
+/** Returns true if the line omits its message, and the search cannot have tried every one that was sent. */
+export const omitsMessages = ({
+  line,
+  histories,
+  isMerged,
+  neverLogs,
+}: OmissionEvidence): boolean =>
   line.message === undefined &&
+  (isMerged ||
+    SENT_FIELDS.some((field) => neverLogs(`sent.${field}`)) ||
+    [...histories.values()].some(({ sentFields }) => sentFields === undefined)) &&
   neverLogs('message.term') &&
   (receivedBy(line) !== undefined || (namesOf(line).length === 0 && neverLogs('message.type')))
 

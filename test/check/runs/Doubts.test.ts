@@ -130,3 +130,8 @@ test('a late acknowledgment does not override a declared "on-apply" membership',
   t.is(run.verdict, 'failed')
   t.true(run.header.options?.includes('ConfigurationAppliedLate'))
 })
+
+test('an omitted message excuses nothing if every send is logged', async (t) => {
+  const result = await checkTrace(caseNamed('late-line-and-stale-append'))
+  t.like(result, { verdict: 'failed', line: 16 })
+})
