@@ -169,10 +169,9 @@ export const keepsAcknowledged = ({ line: { state }, acknowledged }: OmissionEvi
 
 /** Returns the latest state of the leader of a term, if every line of that server shows its position. */
 const leaderOf = ({ histories }: OmissionEvidence, term: number | undefined) =>
-  histories
-    .values()
-    .find(({ leading, omitsPosition }) => !omitsPosition && leading?.state?.currentTerm === term)
-    ?.leading?.state
+  [...histories.values()].find(
+    ({ leading, omitsPosition }) => !omitsPosition && leading?.state?.currentTerm === term,
+  )?.leading?.state
 
 /** Returns true if the leader of the line's term has applied every entry in the line's snapshot. */
 export const showsAppliedSnapshot = (evidence: OmissionEvidence): boolean => {

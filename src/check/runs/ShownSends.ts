@@ -83,16 +83,12 @@ export const createShownSends = (): ShownSends => {
     },
     follow: ({ line, number }, how) => {
       const received = receivedBy(line) ?? {}
-      return latest
-        .values()
-        .some(
-          (sent) =>
-            sent.number > number &&
-            sent.how === how &&
-            (['source', 'dest', 'type'] as const).every((key) =>
-              mayEqual(sent[key], received[key]),
-            ),
-        )
+      return [...latest.values()].some(
+        (sent) =>
+          sent.number > number &&
+          sent.how === how &&
+          (['source', 'dest', 'type'] as const).every((key) => mayEqual(sent[key], received[key])),
+      )
     },
   }
 }
