@@ -1,6 +1,7 @@
 /** Principles 2 and 6 to 9: the steps that move a server's indexes, shorten its log or compact it. */
 import type { FunctionValue, SetValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
+import { namesOf } from '../../trace/RaftTrace.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf, numberAt, textOf, typeOf } from '../observed/Records.ts'
 import {
@@ -316,6 +317,14 @@ export const installCommitted = (step: PartialStep, m: FunctionValue): PartialSt
   const restored = forget(step, 'snapshot-taken-freely', commitIndex, n)
   return restored && snapshotAt(restored, n)
 }
+
+/** Leaves the state unchanged, as only a voter can be a target. Any TimeoutNow request is checked by itself. */
+export const transferToNonVoter = (step: PartialStep, target: Value) =>
+  namesOf(step.line).includes('TransferLeadership') &&
+  hasRole(step, 'Leader') &&
+  !serversIn(step, 'Voters', step.state).includes(target)
+    ? named(step, 'transfer-to-non-voter')
+    : undefined
 
 /** Abandons a transfer whose target has lost its vote, or that the line shows to be over. */
 export const abortTransfer: Extension = (step) => {
