@@ -69,3 +69,9 @@ test('every public bug links to its upstream report', (t) => {
   for (const { isPublic, status, title } of LIBRARIES.flatMap(({ bugs }) => bugs))
     if (isPublic) t.regex(status, /^(?!.*no report).*https:/i, title)
 })
+
+test('an upstream fix that reveals the same bug in a port is a leak', (t) => {
+  for (const text of ['etcd-io/raft#536', 'https://github.com/etcd-io/raft/pull/542'])
+    t.notDeepEqual(findPublic(text), [], text)
+  t.deepEqual(findPublic('etcd-io/etcd#5367'), [])
+})

@@ -81,3 +81,8 @@ test('every undisclosed finding is a leak next to the name of its project', (t) 
     .filter((text) => finders.every((find) => find(text).length === 0))
   t.deepEqual(missed, [])
 })
+
+test('the first report to send is the one that a public fix in another library reveals', (t) => {
+  const [first = ''] = itemsIn(sections[sectionNamed('Send these first')])
+  t.regex(first, /raft-rs-removed-leader-read\.md.*etcd-io\/raft#536/)
+})

@@ -69,7 +69,7 @@ export const etcd: Library = {
       details:
         'The leader of two voters gives up its vote. `StepDownOnRemoval` is off, which is the default, and the application keeps the leader running. We observed a stale read with `ReadOnlySafe`.',
       code: 'raft.go:1356',
-      status: `No report found. ${issueLink('etcd-io/raft', 83)} plans to make every such leader step down.`,
+      status: `Fixed by ${issueLink('etcd-io/raft', 536)} and its backport ${issueLink('etcd-io/raft', 542)}, neither of which is released. We withhold it, because it reveals the same bug in raft-rs.`,
       pattern: UNCONFIRMED_READ,
       condition: followsRemovedLeader,
       report: 'etcd-removed-leader-read',
@@ -84,7 +84,7 @@ export const etcd: Library = {
       details:
         'A sole voter loses a commit index that it did not have to sync, restarts, and gets a read right after its election. With a stand-alone program, we observed a stale read with `ReadOnlySafe`. The search cannot reach this case.',
       code: 'raft.go:1356, rawnode.go:191',
-      status: `Known as ${issueLink('etcd-io/raft', 105)}`,
+      status: `Known as ${issueLink('etcd-io/raft', 105)}. The main branch has a fix, which is not released.`,
       report: 'etcd-sole-voter-read',
       reproduce: reproducer('sole-voter-read'),
     },

@@ -72,7 +72,7 @@ export const raftRs: Library = {
       details:
         'The leader of two voters removes itself, and the application keeps it running. We observed a stale read with `ReadOnlyOption::Safe`.',
       code: 'src/raft.rs:2111',
-      status: 'No report found',
+      status: `No report found. ${issueLink('etcd-io/raft', 536)} describes and fixes the same bug in etcd-io/raft.`,
       pattern: UNCONFIRMED_READ,
       condition: followsRemovedLeader,
       report: 'raft-rs-removed-leader-read',

@@ -59,7 +59,7 @@ const GROUPS = {
   other: 'Other bugs',
   reading: 'Found by reading',
   unrecorded: 'Origin unclear',
-  fixed: 'Fixed upstream',
+  fixed: 'Fixed in a later release',
   untested: 'Latest release untested',
 }
 
