@@ -2,7 +2,7 @@
  * Implements `init --lab`, which installs a trace recorder in the MIT 6.5840 labs or in other labs
  * that use the labrpc package.
  */
-import { join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -151,6 +151,17 @@ const firstFile = async (io: Io, files: readonly string[]): Promise<string | und
 }
 
 /**
+ * Returns the command that runs the tests in a directory. Since 2026, the tests start each server
+ * from a program that only `make` rebuilds, so `go test` would test an earlier solution.
+ */
+const testCommand = async (io: Io, tests: string): Promise<string> => {
+  const [source, lab] = [dirname(tests), basename(tests)]
+  return (await io.isFile(join(source, 'main', `${lab}d.go`)))
+    ? `(cd ${quotePath(source)} && RAFT_TRACE=traces make RUN='-timeout 30m' ${lab})`
+    : `(cd ${quotePath(tests)} && RAFT_TRACE=traces go test -timeout 30m)`
+}
+
+/**
  * Installs the recorder in the labs under `directory`, prints the remaining manual steps, and
  * returns the exit code.
  */
@@ -193,7 +204,7 @@ export const runInitLab = async (
   )
   if (E.isLeft(wrote)) return reportProblem(io, options, wrote.left)
   const next = [
-    `(cd ${quotePath(tests)} && RAFT_TRACE=traces go test -timeout 30m)`,
+    await testCommand(io, tests),
     `${io.program} check ${quotePath(join(tests, 'traces'))}`,
   ]
   if (options.json) await printJson(io, { wrote: wrote.right, change, next })

@@ -81,6 +81,17 @@ test('running init --lab again changes nothing and keeps edits to the recorder',
   t.like(JSON.parse(stdout), { wrote: [], change: [] })
 })
 
+test('init --lab prints the documented command, which uses make if the servers are a separate program', async (t) => {
+  const page = readFileSync('docs/check/mit-labs.md', 'utf8')
+  const [goTest, make] = page.match(/^RAFT_TRACE=.*/gm) ?? []
+  const labs = { 'mine/src/labrpc/labrpc.go': network, 'mine/src/raft1/raft.go': raft }
+  const earlier = await initLab(labs)
+  t.true(earlier.stdout.includes(`\n  (cd mine/src/raft1 && ${goTest})\n`), earlier.stdout)
+  const { stdout } = await initLab({ ...labs, 'mine/src/main/raft1d.go': 'package main' })
+  t.true(stdout.includes(`\n  (cd mine/src && ${make})\n`), stdout)
+  t.true(stdout.endsWith(' check mine/src/raft1/traces\n'), stdout)
+})
+
 test('init --lab places the Record call after readPersist', async (t) => {
   const early = 'func Make() {\n\tgo rf.replicator()\n\trf.readPersist(state)\n\tgo rf.ticker()\n}'
   const { stdout } = await initLab({ 'mine/labrpc/labrpc.go': network, 'mine/raft/raft.go': early })
