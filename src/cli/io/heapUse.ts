@@ -1,3 +1,4 @@
+import { totalmem } from 'node:os'
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { resourceLimits } from 'node:worker_threads'
@@ -9,6 +10,10 @@ const reportedLimit = getHeapStatistics().heap_size_limit
 /** The most that V8 reserves for the young generation by default. */
 const MAX_YOUNG_BYTES = 192 * 2 ** 20
 
+/** Returns the memory of the machine, or of the container if that is less. */
+export const memoryMegabytes = (): number =>
+  Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 20)
+
 /**
  * Returns the size of the old generation that this thread was started with, or else Infinity. V8 does
  * not report it, and the estimate in `heapUse` is too high if the young generation never grows, as in a
@@ -17,9 +22,11 @@ const MAX_YOUNG_BYTES = 192 * 2 ** 20
  */
 const requestedLimit = (): number => {
   const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ')
-  const sizes = flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)
-  const limit = [resourceLimits.maxOldGenerationSizeMb, ...sizes.map(([, size]) => size)]
-    .map((megabytes) => Number(megabytes) * 2 ** 20)
+  const sizes = flags
+    .matchAll(/--max[-_]old[-_]space[-_]size([-_]percentage)?[= ]+"?([\d.]+)/g)
+    .map(([, isPercentage, size]) => Number(size) * (isPercentage ? memoryMegabytes() / 100 : 1))
+  const limit = [...sizes, resourceLimits.maxOldGenerationSizeMb ?? Infinity]
+    .map((megabytes) => Math.floor(megabytes) * 2 ** 20)
     .findLast((bytes) => bytes < reportedLimit && reportedLimit <= bytes + MAX_YOUNG_BYTES)
   return limit ?? Infinity
 }

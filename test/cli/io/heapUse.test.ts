@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
+import { memoryMegabytes } from '../../../src/cli/io/heapUse.ts'
 import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
 const MODULE = JSON.stringify(runnableUrl('src/cli/io/heapUse.ts').href)
@@ -24,6 +25,27 @@ test('the limit is that of the old generation, even before the young one has gro
   t.is(megabytesWith('--max_old_space_size=100'), 100)
   t.is(megabytesWith('--max-old-space-size=64', '--max-old-space-size=100'), 100)
 })
+
+/** A percentage of the memory that is between 64 and 65 MB. */
+const percentage = (100 * 64.5) / memoryMegabytes()
+
+test('the limit can be a percentage of the memory', (t) => {
+  for (const separator of ['=', ' '])
+    t.is(megabytesWith(`--max-old-space-size-percentage${separator}${percentage}`), 64)
+})
+
+for (const [flag, expected] of [
+  ['--max-old-space-size=3000', 512],
+  ['--max-old-space-size=530', 512],
+  ['--max-old-space-size=64', 64],
+  [`--max-old-space-size-percentage=${percentage}`, 64],
+] as const)
+  test(`with ${flag.replace(/=.*\..*/, '')}, a worker of check gets ${expected} MB`, (t) => {
+    const worker = `${LIMIT}.then((limit) => require('node:worker_threads').parentPort.postMessage(limit))`
+    const starter = JSON.stringify(runnableUrl('src/cli/io/WorkerThread.ts').href)
+    const start = `import(${starter}).then((it) => it.workerStarter(${JSON.stringify(worker)})({}, (limit) => console.log(String(limit))))`
+    t.is(Number(execFileSync(process.execPath, [flag, '--eval', start])), expected)
+  })
 
 test('a size that another flag overrides is not the limit', (t) => {
   t.true(megabytesWith('--max-old-space-size=64', '--max-old-space-size-percentage=50') > 256)
