@@ -1,6 +1,6 @@
 /**
- * Exercises the code that depends on the operating system. These tests need no POSIX shell, so the
- * GitHub workflow also runs them on Windows.
+ * Exercises the code that depends on the operating system. The GitHub workflow also runs these tests
+ * on Windows, in Git Bash.
  */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -56,6 +56,13 @@ test('an adapter that ignores the end of its input is killed, and not only its s
   const ended = new Promise((done) => socket.resume().on('error', done).on('close', done))
   await Promise.all([adapter.close(), ended])
   t.true(socket.destroyed)
+})
+
+test('the command of an adapter can set a variable and use single quotes', async (t) => {
+  const script = 'process.stdin.once("data", () => console.log(process.env.RAFT_BUG))'
+  const adapter = spawnAdapter(`RAFT_BUG='lost vote' node --eval '${script}'`, 100)
+  t.teardown(adapter.close)
+  t.deepEqual(await adapter.request('', 600), E.right('lost vote'))
 })
 
 test('fuzz drives an adapter from several processes', async (t) => {

@@ -114,7 +114,16 @@ const closeProcess = async (
 }
 
 /**
- * Runs `command` with `sh -c` in a new process group, or with `cmd.exe` on Windows.
+ * Returns the shell for an adapter's command, or true for Node's default. On Windows, that is `cmd.exe`,
+ * which rejects `NAME=value program`. Git Bash sets MSYSTEM, and puts `sh` on the PATH.
+ */
+export const shellFor = (
+  platform: NodeJS.Platform,
+  { MSYSTEM }: NodeJS.ProcessEnv,
+): string | true => (platform === 'win32' && MSYSTEM ? 'sh' : true)
+
+/**
+ * Runs `command` with `sh -c` in a new process group. Windows has no groups, and uses `cmd.exe` outside Git Bash.
  *
  * @param maxLineLength the maximum length of a response in characters; a longer line is a failure
  */
@@ -123,7 +132,8 @@ export const spawnAdapter = (
   maxLineLength: number,
   onSpawn?: (child: ChildProcess) => void,
 ): AdapterProcess => {
-  const child = spawn(command, { shell: true, detached: HAS_PROCESS_GROUPS, stdio: 'pipe' })
+  const shell = shellFor(process.platform, process.env)
+  const child = spawn(command, { shell, detached: HAS_PROCESS_GROUPS, stdio: 'pipe' })
   const kill = killOnExit(child)
   onSpawn?.(child)
   const decode = createDecoder()

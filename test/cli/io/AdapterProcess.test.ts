@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import process from 'node:process'
 import { setTimeout as wait } from 'node:timers/promises'
 import test from 'ava'
-import { spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
+import { shellFor, spawnAdapter } from '../../../src/cli/io/AdapterProcess.ts'
 import { TEST_TIMEOUT_MS, TEST_TIMEOUT_S } from '../../Timeout.ts'
 import { runnableUrl } from '../../../src/cli/io/PackagePaths.ts'
 
@@ -113,4 +113,10 @@ test.serial('a dozen adapters share one signal handler, and leave none behind', 
   t.true(process.listenerCount('SIGHUP') <= before + 1)
   await Promise.all(adapters.map((adapter) => adapter.close()))
   t.true(process.listenerCount('SIGHUP') <= before)
+})
+
+test('on Windows, only Git Bash replaces the default shell', (t) => {
+  t.is(shellFor('win32', { MSYSTEM: 'MINGW64' }), 'sh')
+  t.is(shellFor('win32', {}), true)
+  t.is(shellFor('linux', { MSYSTEM: 'MINGW64' }), true)
 })
