@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { parse } from 'yaml'
+import { projectFiles } from '../scripts/running/projectFiles.ts'
 
 interface Workflow {
   readonly on: { readonly workflow_dispatch?: { inputs: { command: { options: string[] } } } }
@@ -19,6 +20,7 @@ interface Job {
 
 const read = (file: string) => parse(readFileSync(`.github/workflows/${file}`, 'utf8')) as Workflow
 
+const toolchains = readFileSync('.github/actions/toolchains/action.yml', 'utf8')
 const nightly = read('nightly.yml')
 const onDemand = read('on-demand.yml')
 const scheduled = Object.values(nightly.jobs).flatMap((job) => job.strategy?.matrix.command ?? [])
@@ -102,10 +104,32 @@ for (const [tag, expected] of [
 
 test("the schedule includes the proof's mutants, and can install Lean", (t) => {
   t.true(scheduled.includes('npm run verify -- proof --mutants'))
-  t.true(nightly.jobs['long']?.steps?.some(({ uses = '' }) => uses.includes('setup-micromamba')))
+  t.true(nightly.jobs['long']?.steps?.some(({ uses }) => uses === './.github/actions/toolchains'))
+  t.regex(toolchains, /uses: mamba-org\/setup-micromamba@/)
 })
 
 test('the site deploys only on a release or by hand', (t) => {
   t.deepEqual(Object.keys(read('site.yml').on), ['workflow_call', 'workflow_dispatch'])
   t.deepEqual(Object.keys(read('release.yml').on), ['release'])
+})
+
+test('the workflows and the pages use one version of each action', (t) => {
+  const uses = projectFiles()
+    .filter((file) => /\.(yml|md)$/.test(file))
+    .flatMap((file) => readFileSync(file, 'utf8').match(/(?<=uses: )\S+@v\d+/g) ?? [])
+  const actions = Map.groupBy(new Set(uses), (use) => use.split('@')[0])
+  t.true(actions.has('actions/checkout'))
+  for (const versions of actions.values()) t.is(versions.length, 1, versions.join(', '))
+})
+
+test('the workflows install the versions of the toolchains that contributors are told to use', (t) => {
+  const recipes = readFileSync('docs/internals/recipes.md', 'utf8')
+  const installers = {
+    Java: /java-version: (\d+)/,
+    Maven: /VERSION: (\d+\.\d+)/,
+    Rust: /rustup default ([\d.]+)/,
+    GCC: / gcc=(\d+)/,
+  }
+  for (const [name, installer] of Object.entries(installers))
+    t.true(recipes.includes(`${name} ${installer.exec(toolchains)?.[1] ?? 'is missing'}`), name)
 })

@@ -31,13 +31,13 @@ jobs:
           - libraries
           - private
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
       - uses: ./.github/actions/toolchains
-        if: contains(fromJSON('["slow", "recorders", "libraries", "oracles", "faults"]'), matrix.stage)
+        if: contains(fromJSON('["slow", "recorders", "lint", "libraries", "oracles", "faults"]'), matrix.stage)
       # The proof stage installs Lean with micromamba.
       - uses: mamba-org/setup-micromamba@v3
         if: matrix.stage == 'proof'
@@ -56,8 +56,8 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -71,7 +71,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/check
         with:
           traces: traces/examples/follower-commits-rightly.ndjson

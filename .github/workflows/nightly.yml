@@ -55,15 +55,12 @@ jobs:
           - npm run verify -- network
           - npm run verify -- libraries --stepped --runs 50 --seed 1
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
       - uses: ./.github/actions/toolchains
-      # The proof installs Lean with micromamba.
-      - uses: mamba-org/setup-micromamba@v3
-        if: contains(matrix.command, 'proof')
       # Only a tree with the private directory has the libraries' harnesses.
       - run: ${{ matrix.command }}
         if: ${{ !contains(matrix.command, 'libraries') || hashFiles('private/*') != '' }}

@@ -31,12 +31,12 @@ jobs:
     runs-on: ubuntu-26.04
     timeout-minutes: 350
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - if: contains(inputs.command, 'librar') && hashFiles('private/*') == ''
         run: |
           echo "::error::This check needs the private directory. Ask a maintainer to run it."
           exit 2
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm

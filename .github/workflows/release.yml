@@ -25,14 +25,14 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm run build -- --binary
       - run: build/binary/raft-conformance check traces/examples/follower-commits-rightly.ndjson
       - run: tar -cJf raft-conformance-${{ matrix.platform }}.tar.xz -C build/binary .
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: executable-${{ matrix.platform }}
           path: raft-conformance-${{ matrix.platform }}.tar.xz
@@ -44,8 +44,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - name: Check that the tag matches the package version
@@ -53,7 +53,7 @@ jobs:
       # Provenance requires package.json to name the repository that builds the package.
       - run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
       - run: npm pack
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: package
           path: raft-conformance-*.tgz
@@ -68,11 +68,11 @@ jobs:
       id-token: write
     steps:
       # Staged publishing needs npm 11.15 or later, which the latest Node 26 has.
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           check-latest: true
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: package
           path: artifact
@@ -109,7 +109,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: executable-*
           merge-multiple: true

@@ -25,6 +25,20 @@ test.before(async (t) => {
   t.is(await main(), 0)
 })
 
+test('the CI guide installs each library that the executable needs and a stock image lacks', async (t) => {
+  const { output } = run('/usr/bin/env', [
+    'LD_TRACE_LOADED_OBJECTS=1',
+    'build/binary/raft-conformance',
+  ])
+  // apt itself needs these, so every Debian or Ubuntu image has them.
+  const stock = /^lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+)$/
+  const libraries = [...output.matchAll(/(lib\S+)\.so\.(\d+) =>/g)]
+  t.true(libraries.length > 0, output)
+  const guide = await readFile('docs/check/ci.md', 'utf8')
+  for (const [, name = '', version = ''] of libraries)
+    t.true(stock.test(name) || guide.includes(`apt-get install -y ${name}${version}\n`), name)
+})
+
 test('the standalone executable gives the same results as the npm package', async (t) => {
   const program = 'build/binary/raft-conformance'
   const adapter = `'${process.execPath}' examples/adapters/raft.mjs`
