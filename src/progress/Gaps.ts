@@ -91,5 +91,5 @@ export const fieldsFor = (
     .with('leadershipTransfer', () =>
       leader.handover?.isShown === true ? [] : ['state.transferTarget'],
     )
-    .with('leader', 'nonMember', 'silence', 'transfer', 'lag', 'commit', () => [])
+    .with('leader', 'nonMember', 'silence', 'transfer', 'lag', 'commit', 'unanswered', () => [])
     .exhaustive()

@@ -99,6 +99,15 @@ export interface ReadStall extends Stall {
   readonly unasked: readonly ServerId[]
 }
 
+/** A server does not answer a request, although the leader has a quorum. `since` is the line of its arrival. */
+export interface UnansweredRequest extends Stall {
+  readonly kind: 'request-unanswered'
+  readonly server: ServerId
+  readonly request: 'command' | 'read'
+  /** The command, or the read's ID. */
+  readonly name: string
+}
+
 /** The leader does not add the voters of a requested change, although they have caught up. */
 export interface ChangeStall extends Stall {
   readonly kind: 'change-stalled'
@@ -129,6 +138,7 @@ export type ProgressWarning =
   | IgnoredLeader
   | AbandonedFollower
   | ReadStall
+  | UnansweredRequest
   | ChangeStall
   | ElectionStall
 
@@ -179,6 +189,7 @@ export type ProgressGap =
   | 'commitIndex'
   | 'commit'
   | 'read'
+  | 'unanswered'
   | UnfinishedWork['gap']
 
 export interface ProgressResult {

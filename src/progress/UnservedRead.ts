@@ -2,6 +2,7 @@
 import type { ServerId } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
+import { servedIds } from '../trace/Requests.ts'
 import { type ReadStall, STALL_EXCHANGES } from './ProgressResult.ts'
 
 /** Returns true if the servers that satisfy `has` are known to form a quorum. */
@@ -32,18 +33,19 @@ const unservedRead = (latest: UnservedRead['latest']): UnservedRead => ({
 
 /**
  * Returns the read to follow after a line of the leader. A client may abandon a read, which a trace
- * does not show, so serving any read discards all but the latest.
+ * does not show, so answering any read discards all but the latest.
  */
 export const readAfter = (
   before: UnservedRead | undefined,
   { reads = {} }: TraceLine,
   at: TraceLocation,
 ): UnservedRead | undefined => {
-  const { begun = [], served = [] } = reads
+  const { begun = [], refused = [] } = reads
+  const answered = [...servedIds(reads), ...refused]
   const id = begun.at(-1)
   const latest = id === undefined ? before?.latest : { id, since: at }
-  if (latest === undefined || served.includes(latest.id)) return undefined
-  if (before === undefined || served.length > 0) return unservedRead(latest)
+  if (latest === undefined || answered.includes(latest.id)) return undefined
+  if (before === undefined || answered.length > 0) return unservedRead(latest)
   before.latest = latest
   return before
 }
