@@ -6,7 +6,8 @@
  * commands that only `args.v` shows, because LeaderLogs.ts keeps the others.
  */
 import { hashOfText } from '../trace/Digest.ts'
-import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import type { TraceHeader } from '../trace/RaftTrace.ts'
+import { onlyConcernsClients } from './Agenda.ts'
 import { locationOf, type TraceLocation } from './Findings.ts'
 import {
   contentId,
@@ -16,11 +17,12 @@ import {
   inheritedLength,
   logOf,
   noteOwnEntry,
+  termAt,
 } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
-import type { MonitorState } from './MonitorState.ts'
+import type { MonitorState, ServerFacts } from './MonitorState.ts'
 import { createRefusals, type Refusals } from './Refusals.ts'
-import { createWindow, WINDOW_SIZE } from './Window.ts'
+import { createHashWindow, createWindow, WINDOW_SIZE } from './Window.ts'
 
 /** The entries of one term that hold the same command. */
 export interface CommandCopies {
@@ -48,15 +50,25 @@ export interface CommandIndex {
   readonly logsRequests: (server: string) => boolean
   /** Returns true if `server`, or by default any server, may have appended a command that is not indexed. */
   readonly mayLack: (server?: string) => boolean
+  /** Returns true if lines show the end of every log, and the content of every entry that any log has had. */
+  readonly knowsAll: () => boolean
+  /** Returns true if entries with this command may have been forgotten before those that `find` returns. */
+  readonly mayHaveForgotten: (hash: number) => boolean
+  /** Returns the content of the committed entry at an index, if a line shows it. */
+  readonly committedAt: (index: number) => Appended | undefined
 }
 
 /** The number of terms that are kept per command, and that may wait for the commands of their entries. */
 const MAX_TERMS = 16
 
 /** An entry's content. The hash is null if the entry is not a command. */
-interface Appended {
+export interface Appended {
   readonly term: number
   readonly hash: number | null
+  readonly clientId?: number | undefined
+  readonly sequenceNum?: number | undefined
+  /** True if only the step's action suggests that the entry is not a command. */
+  readonly isPresumed?: boolean
   readonly at: TraceLocation
 }
 
@@ -68,11 +80,6 @@ interface Appends {
   unshownInTerm: number | undefined
   logsRequests: boolean
 }
-
-/** Returns true for a line that names no input, and only tells what clients asked or were told. */
-export const onlyConcernsClients = (line: TraceLine): boolean =>
-  (line.results ?? line.reads) !== undefined &&
-  (line.action ?? line.actions ?? line.message ?? line.state) === undefined
 
 const isRequest = (name: string): boolean => name === 'ClientRequest' || name === 'SessionRequest'
 
@@ -100,16 +107,24 @@ const createAppendLog = (monitor: MonitorState) => {
   const { logs } = monitor
   const appended = createWindow<Appended>()
   const refusals = createRefusals()
+  let hasHiddenEntries = false
   const servers = new Map<string, Appends>()
   for (const [id, { logLength: length }] of monitor.servers)
     servers.set(id, { length, unshownInTerm: undefined, logsRequests: false })
   const remember = (step: MonitoredStep, term: number, index: number): void => {
     const { line, actions, inputUnknown, at } = step
-    const command = line.args?.v
+    const { v: command, c: clientId, n: sequenceNum } = line.args ?? {}
     const mayBeCommand = actions.length === 0 ? inputUnknown : actions.some(isRequest)
     if ((mayBeCommand && command === undefined) || contentOf(logs, term, index)) return
     const hash = command === undefined ? null : hashOfText(command)
-    appended.set(contentId(term, index), { term, hash, at: locationOf(at) })
+    appended.set(contentId(term, index), {
+      term,
+      hash,
+      clientId,
+      sequenceNum,
+      isPresumed: hash === null,
+      at: locationOf(at),
+    })
   }
   const add = (step: MonitoredStep): void => {
     const { server, line, leaderTerm: term, actions } = step
@@ -124,6 +139,7 @@ const createAppendLog = (monitor: MonitorState) => {
       if (own.length === length && hasRequest) refusals.add(step)
     } else if (step.restarts) {
       // No client waits any longer for an entry that the crash has hidden.
+      hasHiddenEntries ||= own.unshownInTerm !== undefined
       own.unshownInTerm = undefined
     } else if (hasRequest) {
       if ((step.state.role ?? 'Leader') === 'Leader') own.unshownInTerm ??= server.minTerm
@@ -137,12 +153,20 @@ const createAppendLog = (monitor: MonitorState) => {
       const known = appended.get(contentId(term, index))
       return known?.term === term ? known : undefined
     }
-    const { value } = content.entry
-    return { term, hash: typeof value === 'string' ? hashOfText(value) : null, at: content.at }
+    const { value, clientId, sequenceNum } = content.entry
+    const hash = typeof value === 'string' ? hashOfText(value) : null
+    return { term, hash, clientId, sequenceNum, at: content.at }
   }
   const forgottenThrough = (): number =>
     indexOfContent(Math.max(logs.contents.forgottenThrough(), appended.forgottenThrough()))
-  return { servers, refusals, add, contentAt, forgottenThrough }
+  return {
+    servers,
+    refusals,
+    add,
+    contentAt,
+    forgottenThrough,
+    hidesEntries: () => hasHiddenEntries,
+  }
 }
 
 const addCopy = (command: KnownCommand, entry: EntryFact): void => {
@@ -163,11 +187,13 @@ const addCopy = (command: KnownCommand, entry: EntryFact): void => {
 export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
   const { logs, header, terms } = monitor
   const appends = createAppendLog(monitor)
-  const commands = createWindow<KnownCommand>()
+  const commands = createHashWindow<KnownCommand>()
   /** For each term, the last of its entries that is indexed. */
   const indexedThrough = new Map<number, number>()
   const initiallyCommitted = committedInitially(header)
   let hasLostTrack = header.mayLoseLines === true
+  /** True once an entry whose content no line shows has been taken not to matter. */
+  let hasSkipped = false
   /** Indexes a term's entries up to the first unknown one. Returns true if none is left. */
   const indexTerm = (term: number): boolean => {
     const log = logOf(logs, term)
@@ -176,10 +202,12 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
     // An earlier entry may yet turn out to be from this term.
     if (inheritedLength(log) === undefined && log.firstOwn > old + 1) return false
     const through = indexedThrough.get(term) ?? Math.max(log.firstOwn - 1, old - WINDOW_SIZE)
+    hasSkipped ||= !indexedThrough.has(term) && through !== inheritedLength(log)
     for (let index = through + 1; index <= log.lastOwn; index++) {
       const content = appends.contentAt(term, index)
       if (content === undefined && index > old) return false
       indexedThrough.set(term, index)
+      hasSkipped ||= content?.isPresumed ?? content === undefined
       if (content === undefined || content.hash === null) continue
       const command = commands.get(content.hash) ?? { byTerm: [], isPartial: false }
       addCopy(command, { term, index, at: content.at })
@@ -195,6 +223,16 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       hasLostTrack = true
     }
   }
+  const mayLack = (server?: string): boolean => {
+    const mayBe = (id: string | undefined): boolean => (server ?? id) === (id ?? server)
+    return (
+      hasLostTrack ||
+      [...appends.servers].some(([id, own]) => own.unshownInTerm !== undefined && mayBe(id)) ||
+      [...logs.grown].some((term) => mayBe(terms.get(term)?.leader?.id))
+    )
+  }
+  const isIndexed = ({ logOwner = 0, logLength = Infinity }: ServerFacts): boolean =>
+    logLength <= (indexedThrough.get(termAt(logs, logOwner, logLength) ?? 0) ?? 0)
   return {
     add: (step) => {
       appends.add(step)
@@ -203,13 +241,18 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
     find: commands.get,
     refusals: appends.refusals,
     logsRequests: (server) => appends.servers.get(server)?.logsRequests === true,
-    mayLack: (server) => {
-      const mayBe = (id: string | undefined): boolean => (server ?? id) === (id ?? server)
-      return (
-        hasLostTrack ||
-        [...appends.servers].some(([id, own]) => own.unshownInTerm !== undefined && mayBe(id)) ||
-        [...logs.grown].some((term) => mayBe(terms.get(term)?.leader?.id))
-      )
+    mayLack,
+    knowsAll: () =>
+      !hasSkipped &&
+      !appends.hidesEntries() &&
+      !mayLack() &&
+      [...monitor.servers.values()].every(isIndexed),
+    mayHaveForgotten: commands.mayHaveForgotten,
+    committedAt: (index) => {
+      const { committed } = monitor
+      const term = committed && index <= committed.index && termAt(logs, committed.term, index)
+      const content = term ? appends.contentAt(term, index) : undefined
+      return content?.isPresumed === true ? undefined : content
     },
   }
 }

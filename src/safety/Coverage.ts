@@ -38,6 +38,8 @@ const LEADER_RULES: readonly SafetyRule[] = [
   ...MEMBERSHIP_RULES,
 ]
 
+const VALUE_RULES: readonly SafetyRule[] = ['ResponseMatchesEntry', 'ReadMatchesState']
+
 /** For each variable, the rules that cannot be evaluated on a line that omits it. */
 const RULES_BY_VARIABLE = {
   currentTerm: ['TermMonotonicity', 'SingleVote', 'VoteRetention', ...LEADER_RULES],
@@ -79,14 +81,17 @@ export const noteGapsOfRun = (monitor: MonitorState, headerAt: TraceLocation): v
     const variable = name as TrackedVariable
     if (steps > 0) recordGap(findings, RULES_BY_VARIABLE[variable], variable, at, steps)
   }
-  if (header.mayLoseLines === true) recordGap(findings, SAFETY_RULE_NAMES, 'lostLines', headerAt)
+  // A rule about values concerns only a run that logs one.
+  const rules = SAFETY_RULE_NAMES.filter(
+    (rule) => !VALUE_RULES.includes(rule) || isExercised(monitor, rule),
+  )
+  if (header.mayLoseLines === true) recordGap(findings, rules, 'lostLines', headerAt)
   for (const { heardAt, hasLogged } of servers.values())
-    if (heardAt !== undefined && !hasLogged)
-      recordGap(findings, SAFETY_RULE_NAMES, 'silentServer', heardAt)
+    if (heardAt !== undefined && !hasLogged) recordGap(findings, rules, 'silentServer', heardAt)
   // A leader without a quorum of logged servers has heard from an unlogged one.
   const hasLogged = (id: string): boolean => servers.get(id)?.hasLogged === true
   if (monitor.latestLeaderTerm > 0 && !isQuorum(logs.initialConfiguration, hasLogged))
-    recordGap(findings, SAFETY_RULE_NAMES, 'silentServer', headerAt)
+    recordGap(findings, rules, 'silentServer', headerAt)
   if (!monitor.logged.reads) recordGap(findings, READ_RULES, 'reads', headerAt)
   // The voters of an election come from the winner's log.
   if (logs.votersMayChange) relyOn(findings, 'ElectionQuorum', ['LogMatching'])
@@ -107,6 +112,7 @@ const usesFeature = (monitor: MonitorState, feature: RaftFeature): boolean => {
   const uses: Record<RaftFeature, boolean> = {
     reads: monitor.servesReads,
     results: monitor.logged.results,
+    executions: monitor.logged.applied || monitor.complete.has('arrivals'),
     asynchronousStorage: usesAsynchronousStorage(monitor),
     membership: logs.votersMayChange,
     snapshotsOfMembership: logs.votersMayChange && monitor.mayCompact,

@@ -1,13 +1,13 @@
 /** The rule that a command whose client was given a definite failure is never committed. */
 import { hashOfText } from '../trace/Digest.ts'
-import { type CommandCopies, onlyConcernsClients } from './Commands.ts'
+import { onlyConcernsClients } from './Agenda.ts'
+import type { CommandCopies } from './Commands.ts'
 import { fateOf, type WatchEnding } from './Fates.ts'
 import { check, locationOf, recordGap, type TraceLocation } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import type { EntryFact } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
-import { WINDOW_SIZE } from './Window.ts'
 
 const RULE = 'FailedCommandNotCommitted'
 
@@ -121,46 +121,31 @@ const identify = (
   }
 }
 
-/** The number of failures that may wait for their server's next line. */
-const MAX_WAITING = 2 * WINDOW_SIZE
-
 export const createFailureCheck = (context: ResultContext) => {
-  const { commands } = context
+  const { commands, agenda } = context
   const { refusals } = commands
   const { findings } = context.monitor
-  /** By server, the failures that a callback may have logged just before the line of a refused request. */
-  const early = new Map<string, ReportedFailure[]>()
   const isRefusedIn = (step: MonitoredStep, hash: number): boolean =>
     (onlyConcernsClients(step.line) || refusals.isIn(step, hash)) &&
     refusals.take(step.server.id, hash)
-  const postpone = (failure: ReportedFailure): void => {
-    const waiting = early.get(failure.server) ?? []
-    early.set(failure.server, waiting)
-    if (waiting.length < MAX_WAITING) waiting.push(failure)
-    else recordGap(findings, [RULE], 'limit')
+  /** Waits for the server's next step, because a callback may log a failure just before its refused request. */
+  const postpone = ({ server }: MonitoredStep, failure: ReportedFailure): void => {
+    const resume = (next: MonitoredStep | undefined): void =>
+      next && isRefusedIn(next, failure.hash)
+        ? recordGap(findings, [RULE], 'refusedRequest', failure.at)
+        : decide(context, failure, next ? undefined : 'end')
+    if (!agenda.defer(RULE, server, resume)) recordGap(findings, [RULE], 'limit')
   }
-  const resume = (step: MonitoredStep): void => {
-    for (const failure of early.get(step.server.id) ?? [])
-      if (isRefusedIn(step, failure.hash)) recordGap(findings, [RULE], 'refusedRequest', failure.at)
+  /** Checks the failures that a step reports, now or when a later line decides them. */
+  return (step: MonitoredStep): void => {
+    for (const command of step.line.results?.failed ?? []) {
+      const failure = isRefusedIn(step, hashOfText(command))
+        ? 'refusedRequest'
+        : identify(context, step, command)
+      if (typeof failure === 'string') recordGap(findings, [RULE], failure)
+      else if (onlyConcernsClients(step.line) && commands.logsRequests(failure.server))
+        postpone(step, failure)
       else decide(context, failure)
-    early.delete(step.server.id)
-  }
-  return {
-    /** Checks the failures that a step reports, now or when a later line decides them. */
-    add: (step: MonitoredStep): void => {
-      const isAlone = onlyConcernsClients(step.line)
-      if (!isAlone && early.size > 0) resume(step)
-      for (const command of step.line.results?.failed ?? []) {
-        const failure = isRefusedIn(step, hashOfText(command))
-          ? 'refusedRequest'
-          : identify(context, step, command)
-        if (typeof failure === 'string') recordGap(findings, [RULE], failure)
-        else if (isAlone && commands.logsRequests(failure.server)) postpone(failure)
-        else decide(context, failure)
-      }
-    },
-    finish: (): void => {
-      for (const failure of [...early.values()].flat()) decide(context, failure, 'end')
-    },
+    }
   }
 }

@@ -22,6 +22,8 @@ export const createLoggedFields = () => ({
   digest: false,
   reads: false,
   results: false,
+  /** True if `applied` or `executed` is logged. */
+  applied: false,
   message: false,
   sent: false,
 })
@@ -47,6 +49,7 @@ export const noteFields = (logged: LoggedFields, line: TraceLine): void => {
   logged.digest ||= line.digest !== undefined
   logged.reads ||= line.reads !== undefined
   logged.results ||= line.results !== undefined
+  logged.applied ||= line.applied !== undefined || line.executed !== undefined
   logged.message ||= line.message !== undefined
   logged.sent ||= line.sent !== undefined
   if (line.state !== undefined) noteVariables(logged, line.state)

@@ -1,10 +1,11 @@
 /** Reads a trace line as a step of its server, using only facts that the line states or implies. */
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
+import type { ReadValue } from '../trace/Requests.ts'
 import { type MessageType, messageTypes } from '../trace/Variables.ts'
-import type { Witness } from './Findings.ts'
+import type { FactAssumption, Witness } from './Findings.ts'
 import type { LoggedFields } from './LoggedFields.ts'
-import type { MonitorState, ServerFacts } from './MonitorState.ts'
+import type { IndexFact, MonitorState, ServerFacts } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 import { knownStateOf, type MutableState, type KnownState } from './KnownState.ts'
 
@@ -63,6 +64,18 @@ export interface MonitoredStep {
   readonly leaderTerm: number | undefined
   /** The term that the server is known to lead during the step, even if it then steps down. */
   readonly ledTerm: number | undefined
+  /** The reads that the step serves with a value. Reads.ts sets this. */
+  servedValues?: readonly ServedValue[]
+}
+
+export interface ServedValue {
+  readonly read: ReadValue
+  /** The index at which the read is served, if it is known. */
+  readonly index: number | undefined
+  /** The highest index that the read must reflect, and the header settings that imply it. */
+  readonly required: IndexFact | undefined
+  readonly assumes: readonly FactAssumption[]
+  readonly begunAt: Witness | undefined
 }
 
 /** Actions that a server takes by itself, so they do not reveal the input that began the step. */

@@ -9,7 +9,7 @@
 import { valueFor, withValue } from './ByServer.ts'
 import { assuming, check, count, relyOn, recordGap } from './Findings.ts'
 import { logOf } from './LeaderLogs.ts'
-import { isStaleRequest, type MonitoredStep } from './MonitoredStep.ts'
+import { isStaleRequest, type MonitoredStep, type ServedValue } from './MonitoredStep.ts'
 import {
   type IndexFact,
   type LeaderProgress,
@@ -23,7 +23,7 @@ import { logsAllServers, possibleConfigurations } from './Quorums.ts'
 import { READ_RULES, type SafetyRule } from './Rules.ts'
 import { atLeast, knownEqual } from './Unknown.ts'
 import { isQuorum } from './Voters.ts'
-import { servedIds } from '../trace/Requests.ts'
+import { type ReadValue, servedIds } from '../trace/Requests.ts'
 
 /** If these rules hold, a leader that a quorum still follows has every committed entry. */
 const READ_INDEX_PREMISES: readonly SafetyRule[] = [
@@ -104,16 +104,37 @@ const mayHideLeaseRead = (
   state.role === 'Leader' &&
   header.options?.includes('LeaseRead') === true
 
+const servedValue = (
+  { order }: MonitorState,
+  { state }: MonitoredStep,
+  read: ReadValue,
+  begun: PendingRead | undefined,
+): ServedValue => {
+  const required = order === 'real-time' ? begun?.required : begun?.own
+  const assumes = required === begun?.own ? [] : (['real-time'] as const)
+  return {
+    read,
+    index: state.lastApplied ?? state.commitIndex,
+    required,
+    begunAt: begun?.at,
+    assumes,
+  }
+}
+
 /** Returns the reads that a step serves. A read whose beginning is not logged is undefined. */
 const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead | undefined)[] => {
   const { server, actions } = step
   const { reads: marks } = step.line
   if (step.restarts) server.reads.clear()
   for (const id of marks?.begun ?? []) server.reads.set(id, beginRead(monitor, step))
+  for (const id of marks?.refused ?? []) server.reads.delete(id)
   // If a crash cuts a read short, the line shows the restarted server, whose state would look stale.
   const isLeaseRead = actions.includes('ServeLeaseRead') && !step.restarts
   if (marks?.served !== undefined && !(isLeaseRead && marks.served.length === 0)) {
     const reads = servedIds(marks).map((id) => server.reads.get(id))
+    step.servedValues = marks.served.flatMap((read, k) =>
+      typeof read === 'string' ? [] : servedValue(monitor, step, read, reads[k]),
+    )
     for (const id of servedIds(marks)) server.reads.delete(id)
     return reads
   }

@@ -1,5 +1,6 @@
-/** The facts that the checks of successes and of failures share. */
+/** The facts that the checks of requests share. */
 import { show } from '../trace/explain.ts'
+import type { Agenda } from './Agenda.ts'
 import type { CommandIndex } from './Commands.ts'
 import type { FateWatch } from './Fates.ts'
 import type { MonitorState } from './MonitorState.ts'
@@ -8,6 +9,7 @@ export interface ResultContext {
   readonly monitor: MonitorState
   readonly commands: CommandIndex
   readonly watch: FateWatch
+  readonly agenda: Agenda
 }
 
 /** Returns the server that appended the entries of `term`, if it is known. */

@@ -4,12 +4,20 @@
  * A success is false only if no entry with that command is committed, because any of them could be the
  * retry that succeeded. A failure is about an entry that its own server has appended: another server may
  * commit a retry, and a server that merely refused a request says nothing about earlier attempts.
+ *
+ * The log gives the order of the commands, so values are checked without a search for a linearization.
  */
+import { createAgenda } from './Agenda.ts'
 import { createCommandIndex } from './Commands.ts'
+import { createDuplicateCheck } from './Duplicates.ts'
+import { createExecutions } from './Executions.ts'
 import { createFailureCheck } from './Failures.ts'
 import { createFateWatch } from './Fates.ts'
+import { recordGap } from './Findings.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
+import { createReadValueCheck } from './ReadValues.ts'
+import { checkResponse } from './Responses.ts'
 import { createSuccessCheck } from './Successes.ts'
 
 export interface ResultCheck {
@@ -19,23 +27,39 @@ export interface ResultCheck {
 }
 
 export const createResultCheck = (monitor: MonitorState): ResultCheck => {
+  const { logged, findings, servers } = monitor
   const commands = createCommandIndex(monitor)
   const watch = createFateWatch(monitor)
-  const context = { monitor, commands, watch }
-  const successes = createSuccessCheck(context)
-  const failures = createFailureCheck(context)
+  const agenda = createAgenda(monitor)
+  const context = { monitor, commands, watch, agenda }
+  const checkSuccesses = createSuccessCheck(context)
+  const checkFailures = createFailureCheck(context)
+  const duplicates = createDuplicateCheck(context)
+  const reads = createReadValueCheck(context)
+  const executions = createExecutions(monitor, commands, (...execution) => {
+    duplicates.execute(...execution)
+    reads.execute(...execution)
+  })
   return {
     add: (step) => {
       commands.add(step)
-      if (!monitor.logged.results) return
-      watch.update()
-      successes.add(step)
-      failures.add(step)
+      duplicates.add(step)
+      if (logged.applied) executions.add(step)
+      if (logged.results) watch.update()
+      agenda.resume(step)
+      for (const served of step.servedValues ?? []) reads.check(executions, step, served)
+      if (!logged.results) return
+      checkSuccesses(step)
+      checkFailures(step)
+      for (const success of step.line.results?.succeeded ?? [])
+        if (typeof success !== 'string') checkResponse(context, executions, step, success)
     },
     finish: () => {
-      successes.finish()
-      failures.finish()
+      agenda.finish()
       watch.finish()
+      const applied = [...servers.values()].map(({ lastApplied }) => lastApplied?.index ?? 0)
+      if (!executions.reaches(Math.max(...applied)))
+        recordGap(findings, ['ExecutedAtMostOnce'], 'applied')
     },
   }
 }

@@ -7,7 +7,12 @@
 
 /** A part of Raft that a run may not use at all. */
 export type RaftFeature =
-  'reads' | 'results' | 'asynchronousStorage' | 'membership' | 'snapshotsOfMembership'
+  | 'reads'
+  | 'results'
+  | 'executions'
+  | 'asynchronousStorage'
+  | 'membership'
+  | 'snapshotsOfMembership'
 
 export interface SafetyRuleInfo {
   readonly kind: 'property' | 'precaution'
@@ -29,6 +34,9 @@ export const SAFETY_RULES = {
   ReadFreshness: property('reads'),
   SucceededCommandCommitted: property('results'),
   FailedCommandNotCommitted: property('results'),
+  ExecutedAtMostOnce: property('executions'),
+  ResponseMatchesEntry: property('results'),
+  ReadMatchesState: property('reads'),
   TermMonotonicity: precaution(),
   SingleVote: precaution(),
   VoteRetention: precaution(),
@@ -72,6 +80,9 @@ export const PREMISES: Readonly<Partial<Record<SafetyRule, readonly SafetyRule[]
   ReadFreshness: ['StateMachineSafety'],
   SucceededCommandCommitted: ['StateMachineSafety'],
   FailedCommandNotCommitted: ['StateMachineSafety'],
+  ExecutedAtMostOnce: ['StateMachineSafety'],
+  ResponseMatchesEntry: ['StateMachineSafety'],
+  ReadMatchesState: ['ReadFreshness'],
   VoteRetention: ['SingleVote'],
   AcknowledgedEntriesHeld: ['LogMatching'],
   AcknowledgedEntriesKept: ['LogMatching'],

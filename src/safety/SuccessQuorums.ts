@@ -20,8 +20,6 @@ export interface ReportedSuccess {
   commitIndex: number
   /** True once the success has been counted as an evaluation of the rule. */
   isCounted: boolean
-  /** If the success precedes its quorum in real time, the number of steps that the trace had by then. */
-  unsupportedAt?: number
   readonly at: TraceLocation
 }
 

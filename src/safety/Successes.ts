@@ -1,12 +1,12 @@
 /** The rule that a command whose client was given a success is committed. */
 import { hashOfText } from '../trace/Digest.ts'
-import { onlyConcernsClients } from './Commands.ts'
+import { allCausesRead, onlyConcernsClients } from './Agenda.ts'
 import { fateOf } from './Fates.ts'
 import { assuming, check, type FactAssumption, locationOf, recordGap } from './Findings.ts'
 import type { CoverageGap } from './Gaps.ts'
 import { commonPrefix, type EntryFact } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
-import type { MonitorState, ServerFacts } from './MonitorState.ts'
+import type { MonitorState } from './MonitorState.ts'
 import { checkQuorum, logsAllServers } from './Quorums.ts'
 import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
 import {
@@ -16,7 +16,6 @@ import {
   showsQuorum,
   SUCCESS_RULE,
 } from './SuccessQuorums.ts'
-import { WINDOW_SIZE } from './Window.ts'
 import { commandOf } from '../trace/Requests.ts'
 
 const copiesOf = ({ commands }: ResultContext, { hash }: ReportedSuccess) =>
@@ -111,13 +110,26 @@ const allAttemptsRead = (
   return logsAllServers(monitor) ? ['steps'] : undefined
 }
 
+/** Reports a success whose command is in no entry. Returns false if the lines may not show that entry. */
+const reportAbsence = (context: ResultContext, success: ReportedSuccess, atEnd: boolean) => {
+  const { monitor, commands } = context
+  const assumed = allCausesRead(monitor, atEnd ? 'end' : 'step')
+  if (!assumed || !commands.knowsAll() || commands.mayHaveForgotten(success.hash)) return false
+  check(monitor.findings, SUCCESS_RULE, false, () => [
+    `${success.server.id} reported that the command ${success.shown} had succeeded, but no entry has that command. If it has another name in the log, use that name in "results".`,
+    assuming(success.at, assumed),
+  ])
+  return true
+}
+
 /** Reports a success whose entries are all lost. Returns false if a later line may show another one. */
 const reportLoss = (context: ResultContext, success: ReportedSuccess, atEnd: boolean): boolean => {
   const { monitor } = context
   const { findings, logs, committed } = monitor
   const entry = copiesOf(context, success).at(-1)?.entries[0]
-  const assumed = entry && allAttemptsRead(monitor, success, entry, atEnd)
-  if (!entry || !committed || !assumed || findUnknownEntries(context, success)) return false
+  if (entry === undefined) return reportAbsence(context, success, atEnd)
+  const assumed = allAttemptsRead(monitor, success, entry, atEnd)
+  if (!committed || !assumed || findUnknownEntries(context, success)) return false
   const { most, witness } = commonPrefix(logs, committed.term, entry.term)
   check(findings, SUCCESS_RULE, false, () => [
     `${describeSuccess(success, entry)} is lost, because another entry is committed at index ${most + 1}.`,
@@ -160,72 +172,58 @@ const successIn = (step: MonitoredStep, command: string): ReportedSuccess => ({
   at: locationOf(step.at),
 })
 
-/** The number of successes that may wait for their server's next line, or for the end of the trace. */
-const MAX_WAITING = 2 * WINDOW_SIZE
+/** Follows a success until one of its entries is committed, or all are lost. */
+const follow = (context: ResultContext, success: ReportedSuccess, atEnd: boolean): void => {
+  const { monitor, watch, agenda } = context
+  const entries = copiesOf(context, success).map((copies) => copies.entries[0])
+  const fates = entries.map((entry) => fateOf(monitor, entry))
+  const isLost = fates.every((fate) => fate === 'lost')
+  if (isLost && reportLoss(context, success, atEnd)) return
+  // With one file per server, an entry may be read only after the line with its result.
+  const retry = monitor.order === 'per-server' ? judge : follow
+  if (isLost && !atEnd && agenda.defer(SUCCESS_RULE, 'end', () => retry(context, success, true)))
+    return
+  if (isLost || !success.isCounted) countGap(context, success, gapOf(context, success))
+  const open = entries[fates.indexOf('open')]
+  if (open === undefined || fates.includes('committed')) return
+  if (atEnd) return refuteByReplicas(context, success, true)
+  watch.add(open, (ending) =>
+    ending === 'limit'
+      ? countGap(context, success, 'limit')
+      : follow(context, success, ending === 'end'),
+  )
+}
 
+const judge = (context: ResultContext, success: ReportedSuccess, atEnd: boolean): void => {
+  if (confirm(context, success)) return
+  if (!atEnd) checkReplicas(context, success)
+  follow(context, success, atEnd)
+}
+
+/** Returns a function that checks the successes that a step reports, now or when a later line decides them. */
 export const createSuccessCheck = (context: ResultContext) => {
-  const { monitor, watch } = context
-  /** By server, the successes that a callback may have logged before the line of its own step. */
-  const early = new Map<ServerFacts, ReportedSuccess[]>()
-  /** The successes whose known entries are all lost, but for which a later line may show another. */
-  const unexplained: ReportedSuccess[] = []
-  let atEnd = false
   let steps = 0
-  /** Follows a success until one of its entries is committed, or all are lost. */
-  const follow = (success: ReportedSuccess): void => {
-    const entries = copiesOf(context, success).map((copies) => copies.entries[0])
-    const fates = entries.map((entry) => fateOf(monitor, entry))
-    const isLost = fates.every((fate) => fate === 'lost')
-    if (isLost && reportLoss(context, success, atEnd)) return
-    if (isLost && !atEnd && unexplained.length < MAX_WAITING) return void unexplained.push(success)
-    if (isLost || !success.isCounted) countGap(context, success, gapOf(context, success))
-    const open = entries[fates.indexOf('open')]
-    if (open === undefined || fates.includes('committed')) return
-    if (atEnd) return refuteByReplicas(context, success, true)
-    watch.add(open, (ending) =>
-      ending === 'limit' ? countGap(context, success, 'limit') : follow(success),
-    )
-  }
-  const judge = (success: ReportedSuccess): void => {
-    if (confirm(context, success)) return
-    if (!atEnd) checkReplicas(context, success)
-    follow(success)
-  }
+  /** Treats a success that precedes the line of a step as a part of that step. */
   const postpone = (success: ReportedSuccess): void => {
     if (confirm(context, success)) return
     refuteByReplicas(context, success, false)
-    if (precedesQuorum(context, success)) success.unsupportedAt = steps
-    const waiting = early.get(success.server) ?? []
-    early.set(success.server, waiting)
-    if (waiting.length < MAX_WAITING) waiting.push(success)
-    else countGap(context, success, 'limit')
-  }
-  /** Treats the successes that precede a step's line as a part of that step. */
-  const resume = (step: MonitoredStep): void => {
-    for (const success of early.get(step.server) ?? []) {
+    const unsupportedAt = precedesQuorum(context, success) ? steps : Infinity
+    const resume = (step: MonitoredStep | undefined): void => {
+      if (step === undefined) return follow(context, success, true)
       success.commitIndex = Math.max(success.commitIndex, commitIndexIn(step))
       success.ledTerm = step.ledTerm
       // The commit may rest on a replica that another server stored only after the client was told.
-      if ((success.unsupportedAt ?? steps) < steps)
-        countGap(context, success, gapOf(context, success))
-      judge(success)
+      if (unsupportedAt < steps) countGap(context, success, gapOf(context, success))
+      judge(context, success, false)
     }
-    early.delete(step.server)
+    if (!context.agenda.defer(SUCCESS_RULE, success.server, resume))
+      countGap(context, success, 'limit')
   }
-  return {
-    add: (step: MonitoredStep): void => {
-      const isAlone = onlyConcernsClients(step.line)
-      if (!isAlone && early.size > 0) resume(step)
-      if (!isAlone) steps++
-      for (const command of step.line.results?.succeeded?.map(commandOf) ?? [])
-        if (isAlone) postpone(successIn(step, command))
-        else judge(successIn(step, command))
-    },
-    finish: (): void => {
-      atEnd = true
-      for (const waiting of early.values()) waiting.forEach(follow)
-      // With one file per server, an entry may be read only after the line with its result.
-      unexplained.forEach(monitor.order === 'per-server' ? judge : follow)
-    },
+  return (step: MonitoredStep): void => {
+    const isAlone = onlyConcernsClients(step.line)
+    if (!isAlone) steps++
+    for (const result of step.line.results?.succeeded ?? [])
+      if (isAlone) postpone(successIn(step, commandOf(result)))
+      else judge(context, successIn(step, commandOf(result)), false)
   }
 }

@@ -85,6 +85,18 @@ const hashOf = (value: unknown, earlier: unknown): number => {
   return hashText(Array.isArray(value) ? '[]' : '{}', terms.sum)
 }
 
+/** Returns a 52-bit hash of a JSON value. It does not depend on the order of an object's keys. */
+export const hashOfJson = (value: unknown): number => hashOf(value, undefined)
+
+/** The length of the longest string that `abridged` keeps. */
+const MAX_KEPT_LENGTH = 32
+
+/** Returns a short scalar as it is, and a digest of any other JSON value, so that a trace stays small. */
+export const abridged = (value: unknown): unknown =>
+  isContainer(value) || (typeof value === 'string' && value.length > MAX_KEPT_LENGTH)
+    ? `#${hashOfJson(value).toString(16)}`
+    : value
+
 /**
  * Returns a digest of a state machine's state and sessions, which depends only on their JSON values.
  *

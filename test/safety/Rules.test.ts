@@ -65,6 +65,39 @@ const TRACES: Readonly<Record<SafetyRule, (faulty: boolean) => readonly TraceLin
       results: { failed: ['x'] },
     },
   ],
+  ExecutedAtMostOnce: (faulty) => [
+    {
+      ...follower(
+        's1',
+        1,
+        [1, faulty ? 1 : 2].map((sequenceNum) => ({
+          term: 1,
+          value: 'x',
+          clientId: 1,
+          sequenceNum,
+        })),
+        { commitIndex: 2 },
+      ),
+      applied: [{ index: 1 }, { index: 2 }],
+    },
+  ],
+  ResponseMatchesEntry: (faulty) => [
+    {
+      ...leader('s1', 1, [1], { commitIndex: 1 }),
+      applied: [{ index: 1, response: 'a' }],
+      results: { succeeded: [{ command: 'x', value: faulty ? 'b' : 'a' }] },
+    },
+  ],
+  ReadMatchesState: (faulty) => [
+    {
+      ...leader('s1', 1, [1], { commitIndex: 1, lastApplied: 1 }),
+      applied: [{ index: 1, writes: { '': 'x' } }],
+    },
+    {
+      ...leader('s1', 1, [1], { commitIndex: 1, lastApplied: 1 }),
+      reads: { begun: ['r'], served: [{ id: 'r', value: faulty ? null : 'x' }] },
+    },
+  ],
   TermMonotonicity: (faulty) => [
     follower('s1', 2, []),
     { ...follower('s1', faulty ? 1 : 2, []), action: 'Restart' },

@@ -2,6 +2,7 @@ import test from 'ava'
 import { SAFETY_RULE_NAMES } from '../../src/safety/Rules.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { slowTest, sweep, sweepSize } from '../Sweep.ts'
+import { CLIENT_RULES } from './adversary/Clients.ts'
 import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/Faults.ts'
 import { BUGS } from './adversary/Switches.ts'
 import { thin } from './adversary/thin.ts'
@@ -23,7 +24,7 @@ test('a seed determines the run and its thinning', (t) => {
 test('full and thinned traces are valid raft-traces', (t) => {
   for (const seed of seeds(sweepSize(20, 2))) {
     const run = correctRun(seed)
-    for (const { header, lines } of [run, thin(run, seed)]) {
+    for (const { header, lines } of [run, thin(run, seed), thin(run.clients, seed)]) {
       t.true(TraceHeader.is(header), `seed ${seed}`)
       t.is(
         lines.find((line): boolean => !TraceLine.is(line)),
@@ -70,6 +71,7 @@ slowTest(
     const results = runs.map(monitorTrace)
     for (const [seed, result] of results.entries())
       t.deepEqual([result.safety, ...result.gaps], ['no violation found'], `seed ${seed}`)
+    results.push(...runs.map(({ clients }) => monitorTrace(clients)))
     const checked = new Set(
       results.flatMap(({ rules }) =>
         Object.entries(rules).flatMap(([rule, { held }]) => (held > 0 ? [rule] : [])),
@@ -83,7 +85,9 @@ slowTest(
 )
 
 test('three bugs break each rule, including across a restart and across a reelection', (t) => {
-  for (const rule of SAFETY_RULE_NAMES) {
+  for (const rule of SAFETY_RULE_NAMES.filter(
+    (name) => !CLIENT_RULES.some((each) => each === name),
+  )) {
     const ways = FAULTS.filter((fault) => fault.rule === rule)
     t.true(new Set(ways.map(({ bug }) => bug)).size >= 3, rule)
     t.is(new Set(ways.map(({ span }) => span)).size, 3, rule)

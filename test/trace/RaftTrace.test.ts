@@ -168,7 +168,7 @@ const invalidLines: readonly (readonly [value: unknown, message: string])[] = [
   ],
   [
     { server: 's1', mesage: {} },
-    'the line has the unknown key "mesage", expected one of server, group, action, actions, args, message, shortened, state, sent, digest, earlierDigests, reads, results, rejectedChanges, diskLost, interrupted, note',
+    'the line has the unknown key "mesage", expected one of server, group, action, actions, args, message, shortened, state, sent, digest, earlierDigests, executed, applied, reads, results, rejectedChanges, diskLost, interrupted, note',
   ],
 ]
 

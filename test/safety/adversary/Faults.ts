@@ -1,6 +1,7 @@
 /** The ways in which the adversary breaks each safety rule. */
 import { READ_RULES, type SafetyRule } from '../../../src/safety/Rules.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import type { OracleRule } from './Clients.ts'
 import { type AdversaryRun, type AdversaryTrace, runAdversary } from './runAdversary.ts'
 import { type AdversaryBug, faultySwitches } from './Switches.ts'
 import { thin } from './thin.ts'
@@ -15,7 +16,7 @@ type Seeds = Readonly<Partial<Record<AdversaryBug, number>>>
  * The bugs that break each rule across a restart, across a reelection, and in any other way. Choose
  * a seed by the oracle's result alone, and never because the monitor detects the bug with it.
  */
-const WAYS: Readonly<Record<SafetyRule, Record<(typeof SPANS)[number], Seeds>>> = {
+const WAYS: Readonly<Record<OracleRule, Record<(typeof SPANS)[number], Seeds>>> = {
   StateMachineSafety: {
     restart: { commitOnRestart: 0 },
     reelection: { commitBeyondRequest: 0 },

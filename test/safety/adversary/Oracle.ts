@@ -3,6 +3,7 @@
  * servers, and never the trace.
  */
 import type { SafetyRule } from '../../../src/safety/Rules.ts'
+import type { OracleRule } from './Clients.ts'
 import {
   acknowledgedIn,
   becomesLeader,
@@ -307,7 +308,7 @@ const CHECKS = Object.entries({
   ...ELECTIONS,
   ...REPLICATION,
   ...MEMBERSHIP,
-} satisfies Record<SafetyRule, Check>) as readonly (readonly [SafetyRule, Check])[]
+} satisfies Record<OracleRule, Check>) as readonly (readonly [SafetyRule, Check])[]
 
 /** Returns true if breaking the rule means that damage has been done. */
 export const isDamage = (rule: SafetyRule): boolean => rule in PROPERTIES

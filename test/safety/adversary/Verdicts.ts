@@ -21,5 +21,7 @@ export const alarmsOf = (seed: number, thinnings: number): readonly string[] => 
     ...[...run.broken.keys()].map((rule) => `seed ${seed}: the oracle reports ${rule}`),
     ...describe('full trace', run),
     ...seeds.flatMap((each) => describe(`thinning ${each}`, thin(run, each))),
+    ...describe('trace with clients', run.clients),
+    ...seeds.flatMap((each) => describe(`thinning ${each} with clients`, thin(run.clients, each))),
   ]
 }

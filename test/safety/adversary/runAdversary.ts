@@ -4,6 +4,7 @@
  */
 import type { SafetyRule } from '../../../src/safety/Rules.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { withClients } from './Clients.ts'
 import { createDice } from './Dice.ts'
 import { digestsOf, headerOf, stateOf } from './Logging.ts'
 import { type BrokenRules, createOracle } from './Oracle.ts'
@@ -40,6 +41,8 @@ export interface AdversaryTrace {
 export interface AdversaryRun extends AdversaryTrace {
   readonly switches: readonly AdversarySwitch[]
   readonly broken: BrokenRules
+  /** The same run, with arrivals, values and the effects of commands. */
+  readonly clients: AdversaryTrace
 }
 
 const createWorld = (seed: number, switches: readonly AdversarySwitch[]): AdversaryWorld => {
@@ -158,6 +161,7 @@ export const runAdversary = (
   const leaderlessRate = dice.pick([0.15, 0.3, 0.6])
   const logsTail = dice.chance(0.5)
   const lines: TraceLine[] = []
+  const clientLines: TraceLine[] = []
   for (let attempt = 0; lines.length < steps && attempt < 20 * steps; attempt++) {
     const m = dice.chance(0.8) ? network.take() : undefined
     const server = m === undefined ? dice.among(servers) : servers.find(({ id }) => id === m.dest)
@@ -177,7 +181,7 @@ export const runAdversary = (
     const restarts = input.action === 'Restart'
     const completed = respond(world, server, before, restarts)
     const results = resultsOf(completed)
-    lines.push({
+    const line: TraceLine = {
       server: server.id,
       ...input,
       state: stateOf(world, server, logsTail ? before.log : undefined),
@@ -185,7 +189,9 @@ export const runAdversary = (
       ...digestsOf(server, before),
       ...((begun.length > 0 || served.length > 0 || lines.length === 0) && { reads: shown }),
       ...(results && { results }),
-    })
+    }
+    lines.push(line)
+    clientLines.push(withClients(line, server, before, served, completed))
     const step = { at: lines.length, server, before, received: m, sent: world.outbox, restarts }
     if (oracle.check({ ...step, ...reads, ...completed }).some(stopsAt)) break
     network.post(world.outbox)
@@ -193,5 +199,7 @@ export const runAdversary = (
     // A partition is most dangerous right after a log has changed.
     if (dice.chance(partitionRate * (server.log === before.log ? 1 : 4))) network.repartition()
   }
-  return { header, lines, switches, broken: oracle.broken }
+  const complete = [...(header.complete ?? []), 'arrivals' as const]
+  const clients = { header: { ...header, complete }, lines: clientLines }
+  return { header, lines, switches, broken: oracle.broken, clients }
 }

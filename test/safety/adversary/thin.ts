@@ -9,13 +9,17 @@ interface FieldPath {
   readonly children: Map<string, FieldPath>
 }
 
-/** The fields that the format requires: a line's `server`, and both fields of a `logTail`. */
+/** The fields that the format requires: a line's `server`, an applied entry's `index`, and the whole of some objects. */
 const isRequired = (parent: string, key: string): boolean =>
-  key === 'server' || parent === 'logTail'
+  key === 'server' ||
+  (parent === 'applied' && key === 'index') ||
+  ['logTail', 'succeeded', 'served', 'writes'].includes(parent)
 
-/** The format allows arguments only with an action, and earlier digests only with a digest. */
+/** The format allows arguments only with an action, earlier digests only with a digest, and `executed` only with lastApplied. */
 const lacksCompanion = (key: string, kept: object): boolean =>
-  (key === 'args' && !('action' in kept)) || (key === 'earlierDigests' && !('digest' in kept))
+  (key === 'args' && !('action' in kept)) ||
+  (key === 'earlierDigests' && !('digest' in kept)) ||
+  (key === 'executed' && !('state' in kept && 'lastApplied' in Object(kept.state)))
 
 const isJoint = (value: object): boolean =>
   'newVoters' in value && Array.isArray(value.newVoters) && value.newVoters.length > 0
@@ -62,9 +66,9 @@ const dropUnchanged = (lines: readonly TraceLine[]): readonly TraceLine[] => {
 
 /** Moves the results of each step to a line of their own, before or after the line of the step. */
 const separateResults = (dice: Dice, lines: readonly TraceLine[]): readonly TraceLine[] =>
-  lines.flatMap(({ results, ...step }) => {
-    if (results === undefined) return [step]
-    const own = { server: step.server, results }
+  lines.flatMap(({ results, applied, ...step }) => {
+    if ((results ?? applied) === undefined) return [step]
+    const own = { server: step.server, ...(results && { results }), ...(applied && { applied }) }
     // A result cannot precede the request that it responds to.
     return step.action !== 'ClientRequest' && dice.chance(0.5) ? [own, step] : [step, own]
   })
@@ -99,14 +103,16 @@ export const thin = (
   const remaining = source.filter(() => !dice.chance(lossRate))
   // A line with nothing but results would say that no step took place.
   const lines = dropFields(dice, remaining, everywhere, perLine).map((line, k) =>
-    line.results && remaining[k]?.state ? { state: {}, ...line } : line,
+    (line.results ?? line.applied) && remaining[k]?.state ? { state: {}, ...line } : line,
   )
   const keepsMessages = lines.every((line, k) => 'message' in line || !remaining[k]?.message)
   const holds: Record<Completeness, boolean> = {
     changes: perLine === 0 && lossRate === 0,
     steps: !cut && lossRate === 0,
     received: keepsMessages && lossRate === 0,
-    arrivals: false,
+    arrivals:
+      lossRate === 0 &&
+      lines.every((line, k) => line.results?.arrived ?? !remaining[k]?.results?.arrived),
     outcomes: false,
   }
   // A declaration that is still true is optional, so it is sometimes dropped too. The

@@ -1,0 +1,300 @@
+/** Tests the rules that follow a request from its arrival to the value that its client gets. */
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { main } from '../../src/cli/program.ts'
+import type { SafetyRule } from '../../src/safety/Rules.ts'
+import { WINDOW_SIZE } from '../../src/safety/Window.ts'
+import type { ObservedEntry } from '../../src/trace/Observed.ts'
+import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
+import type { AppliedEntry } from '../../src/trace/Requests.ts'
+import { memoryIo } from '../cli/memoryIo.ts'
+import { slowTest, sweepSize } from '../Sweep.ts'
+import { correctRun, monitorTrace } from './adversary/Verdicts.ts'
+import { monitorLines } from './ScriptedTraces.ts'
+
+const checkCase = async (name: string, edit = (text: string): string => text) => {
+  const text = edit(readFileSync(`test/safety/requests/${name}.ndjson`, 'utf8'))
+  const { io, stdout } = memoryIo({ 'run.ndjson': text })
+  return { code: await main(['check', 'run.ndjson'], io), report: stdout() }
+}
+
+/** Each trace is a model's reconstruction of a bug in a small Raft, and not a run of the cited system. */
+const CASES: Readonly<Record<string, RegExp>> = {
+  'success-of-no-entry': /the command "a" had succeeded, but no entry has that command/,
+  // RedisLabs/redisraft#26
+  'responses-crossed': /s2 responded to the command "b" with 2, but its entry 4 produced 3/,
+  // fluree/db#1839
+  'forwarded-twice':
+    /"add" of entry 4 was executed 2 times, but arrived once[^]*arrival of every command/,
+  // CurvineIO/curvine#676
+  'retry-changes-digest': /Request 1 of client 1 was executed twice, in entries 2 and 3/,
+  'proxy-logs-request': /s2 is not the leader, and appends nothing.*\n.*"results":\{"arrived"/,
+}
+
+for (const [name, message] of Object.entries(CASES))
+  test(`check fails ${name}, and says why`, async (t) => {
+    const { code, report } = await checkCase(name)
+    t.is(code, 1)
+    t.regex(report, message)
+  })
+
+test('a follower that logs a command as arrived conforms', async (t) => {
+  const { code } = await checkCase('proxy-logs-request', (text) =>
+    text.replace(
+      /.*"s2","action":"ClientRequest".*/,
+      '{"server":"s2","results":{"arrived":["a"]}}',
+    ),
+  )
+  t.is(code, 0)
+})
+
+test('"executed" without lastApplied, or a success without its command, is bad input', async (t) => {
+  const ending = (line: string) => checkCase('success-of-no-entry', (text) => `${text}${line}\n`)
+  t.is((await ending('{"server":"s1","executed":"b"}')).code, 2)
+  t.is((await ending('{"server":"s1","results":{"succeeded":[{"value":1}]}}')).code, 2)
+})
+
+const HEADER: Partial<TraceHeader> = {
+  servers: ['s1', 's2'],
+  initialVoters: ['s1'],
+  complete: ['changes', 'steps', 'arrivals'],
+  order: 'real-time',
+}
+
+const ELECTED: TraceLine = {
+  server: 's1',
+  action: 'Timeout',
+  state: { role: 'Leader', currentTerm: 1, log: [], commitIndex: 0, lastApplied: 0 },
+}
+
+/** Returns the step in which the sole voter appends, commits and applies a command. */
+const apply = (
+  index: number,
+  entry: string | ObservedEntry,
+  effect?: Omit<AppliedEntry, 'index'>,
+): TraceLine => ({
+  server: 's1',
+  action: 'ClientRequest',
+  state: {
+    logTail: {
+      from: index,
+      entries: [{ term: 1, ...(typeof entry === 'string' ? { value: entry } : entry) }],
+    },
+    commitIndex: index,
+    lastApplied: index,
+  },
+  ...(effect && { applied: [{ index, ...effect }] }),
+})
+
+const arrive = (command: string): TraceLine => ({ server: 's2', results: { arrived: [command] } })
+const succeed = (command: string, value: unknown): TraceLine => ({
+  server: 's2',
+  results: { succeeded: [{ command, value }] },
+})
+const BEGIN: TraceLine = { server: 's1', reads: { begun: ['r'] } }
+const serve = (key: string, value: unknown): TraceLine => ({
+  server: 's1',
+  reads: { served: [{ id: 'r', key, value }] },
+})
+
+const statusOf =
+  (rule: SafetyRule) =>
+  (lines: readonly TraceLine[], header: Partial<TraceHeader> = {}) =>
+    monitorLines([ELECTED, ...lines], { ...HEADER, ...header }).rules[rule].status
+
+const executions = statusOf('ExecutedAtMostOnce')
+const responses = statusOf('ResponseMatchesEntry')
+const reads = statusOf('ReadMatchesState')
+const successes = statusOf('SucceededCommandCommitted')
+
+const TWICE = [apply(1, 'a', {}), apply(2, 'a', {})]
+
+test('each arrival allows one execution, and a skipped entry needs none', (t) => {
+  t.is(executions([arrive('a'), ...TWICE]), 'violated')
+  t.is(executions([arrive('a'), arrive('a'), ...TWICE]), 'checked')
+  t.is(executions([arrive('a'), apply(1, 'a', {}), apply(2, 'a', { skipped: true })]), 'checked')
+})
+
+test('an entry that is applied again, or by another server, counts once', (t) => {
+  const again = ['s1', 's2'].map((server) => ({ server, applied: [{ index: 1 }] }))
+  t.is(executions([arrive('a'), apply(1, 'a', {}), ...again]), 'checked')
+})
+
+test('two committed entries are not two executions unless the lines say so', (t) => {
+  t.is(executions([arrive('a'), apply(1, 'a', {}), apply(2, 'a')]), 'partly checked')
+})
+
+test('arrivals count only if the header declares that all are logged', (t) => {
+  const headers: readonly Partial<TraceHeader>[] = [
+    { complete: ['changes', 'steps'] },
+    { complete: ['changes', 'arrivals'] },
+    { inFlight: 'unknown' },
+    { logMayLoseTail: true },
+  ]
+  for (const header of headers) t.is(executions([arrive('a'), ...TWICE], header), 'partly checked')
+  t.is(executions([arrive('a'), arrive('a'), ...TWICE], { complete: ['changes'] }), 'checked')
+})
+
+test('an arrival may be logged after its execution, unless the order is real-time', (t) => {
+  const lines = [arrive('a'), ...TWICE, arrive('a')]
+  t.is(executions(lines), 'violated')
+  t.is(executions(lines, { order: 'causal' }), 'checked')
+})
+
+test('a command of the initial log needs no arrival', (t) => {
+  const initial = {
+    s1: { currentTerm: 1, role: 'Follower', log: [{ term: 1, value: 'a' }] },
+  } as const
+  const applies: TraceLine = {
+    server: 's1',
+    state: { commitIndex: 1, lastApplied: 1 },
+    applied: [{ index: 1 }],
+  }
+  t.deepEqual(monitorLines([applies], { ...HEADER, initial }).violations, [])
+})
+
+test('a definite failure of a forwarded command forbids its execution, and an unknown outcome does not', (t) => {
+  const answering = (outcome: string) => [
+    arrive('a'),
+    apply(1, 'a', {}),
+    { server: 's2', results: { [outcome]: ['a'] } },
+  ]
+  const [violation] = monitorLines([ELECTED, ...answering('failed')], HEADER).violations
+  t.is(
+    violation?.message,
+    'The command "a" of entry 1 was executed once, but arrived once and definitely failed once.',
+  )
+  t.is(executions(answering('unknown')), 'checked')
+})
+
+test('"executed" shows that a retry was executed again after another command', (t) => {
+  const retry = { value: 'a', clientId: 1, sequenceNum: 1 }
+  const ending = (executed: string) => [
+    { ...apply(1, retry), executed: 'a' },
+    { ...apply(2, 'b'), executed: 'b' },
+    { ...apply(3, retry), executed },
+  ]
+  t.is(executions(ending('a'), { complete: ['changes'] }), 'violated')
+  t.not(executions(ending('b'), { complete: ['changes'] }), 'violated')
+})
+
+test('servers must agree on the response of an entry, and on whether it is skipped', (t) => {
+  const digests = statusOf('StateMachineDigest')
+  const second = (effect: Omit<AppliedEntry, 'index'>) =>
+    digests([apply(1, 'a', { response: 1 }), { server: 's2', applied: [{ index: 1, ...effect }] }])
+  t.is(second({ response: 2 }), 'violated')
+  t.is(second({ skipped: true }), 'violated')
+  t.not(second({ response: 1 }), 'violated')
+})
+
+test("a value may be the response of any of its command's entries, whatever the order of its keys", (t) => {
+  const lines = [apply(1, 'a', { response: { x: 1, y: 2 } }), apply(2, 'a', { response: null })]
+  t.is(responses([...lines, succeed('a', { y: 2, x: 1 }), succeed('a', null)]), 'checked')
+  t.is(responses([...lines, succeed('a', { x: 1 })]), 'violated')
+})
+
+test('a value is not judged while an entry with its command lacks a response', (t) => {
+  t.is(
+    responses([apply(1, 'a', { response: 1 }), apply(2, 'a', {}), succeed('a', 2)]),
+    'not checked',
+  )
+})
+
+test("with one file per server, a retry's entry may be read after its value", (t) => {
+  const lines = [apply(1, 'a', { response: 1 }), succeed('a', 2), { server: 's2', state: {} }]
+  const retried = [...lines, apply(2, 'a', { response: 2 })]
+  t.not(responses(retried, { order: 'per-server' }), 'violated')
+  t.is(responses(lines, { order: 'per-server' }), 'violated')
+  t.is(responses(lines, { order: 'per-server', complete: ['changes'] }), 'not checked')
+})
+
+test('a success without an entry is a violation only if every entry and every server is logged', (t) => {
+  const success = { server: 's2', results: { succeeded: ['b'] } }
+  const snapshot = { lastIncludedIndex: 1, lastIncludedTerm: 1 }
+  const compacted = { s1: { currentTerm: 1, role: 'Follower', snapshot } } as const
+  t.is(successes([apply(1, 'a'), success]), 'violated')
+  t.is(successes([apply(1, {}), success]), 'not checked')
+  t.is(successes([apply(1, 'a'), success], { complete: ['changes'] }), 'not checked')
+  t.deepEqual(monitorLines([success], { ...HEADER, initial: compacted }).violations, [])
+})
+
+const set = (index: number, key: string): TraceLine =>
+  apply(index, `c${index}`, { writes: { [key]: index } })
+
+test('a read may have any value from its beginning through lastApplied, and no other', (t) => {
+  const lines = [set(1, 'x'), set(2, 'x'), BEGIN, set(3, 'x'), set(4, 'y')]
+  t.deepEqual(
+    [null, 1, 2, 3, 4].map((value) => reads([...lines, serve('x', value)])),
+    ['violated', 'violated', 'checked', 'checked', 'violated'],
+  )
+  t.is(
+    monitorLines([ELECTED, ...lines, serve('x', 1)], { ...HEADER, complete: ['changes'] })
+      .violations[0]?.message,
+    's1 served read "r" of the key "x" with the value 1, but the value at index 4 is 3, and was never 1 from index 2 on.',
+  )
+})
+
+test('a key that no entry has written is null', (t) => {
+  t.is(reads([set(1, 'x'), BEGIN, serve('y', null)]), 'checked')
+  t.is(reads([set(1, 'x'), BEGIN, serve('y', 0)]), 'violated')
+})
+
+test('a command whose writes are unknown hides a key until its next write', (t) => {
+  for (const unknown of [apply(2, 'c'), apply(2, 'c', {})]) {
+    t.is(reads([set(1, 'x'), unknown, set(3, 'y'), BEGIN, serve('x', 2)]), 'not checked')
+    t.is(reads([set(1, 'x'), unknown, set(3, 'x'), BEGIN, serve('x', 2)]), 'violated')
+  }
+  t.is(reads([set(1, 'x'), apply(2, 'c', { skipped: true }), BEGIN, serve('x', 2)]), 'violated')
+})
+
+/** Returns the line with its first value replaced, or undefined if it has none. */
+const withWrongValue = (line: TraceLine, field: 'succeeded' | 'served'): TraceLine | undefined => {
+  const text = JSON.stringify(line)
+  const wrong = text.replace(new RegExp(`("${field}":\\[\\{[^}]*"value":)[^}]*`), '$1"wrong"')
+  return wrong === text ? undefined : (JSON.parse(wrong) as TraceLine)
+}
+
+test("a wrong value or a missing arrival in the adversary's runs is reported", (t) => {
+  const edits: readonly (readonly [SafetyRule, (line: TraceLine) => TraceLine | undefined])[] = [
+    ['ResponseMatchesEntry', (line) => withWrongValue(line, 'succeeded')],
+    ['ReadMatchesState', (line) => withWrongValue(line, 'served')],
+  ]
+  const found = new Set<SafetyRule>()
+  for (let seed = 0; seed < sweepSize(60, 12); seed++) {
+    const { clients, switches } = correctRun(seed)
+    const { header, lines } = clients
+    // Such a run may end before it applies the entry that a value is about.
+    if (switches.includes('respondOnCommit') || switches.includes('repeatCommands')) continue
+    for (const [rule, edit] of edits) {
+      const position = lines.findLastIndex(edit)
+      if (position < 0) continue
+      const edited = lines.map((line, k) => (k === position && edit(line)) || line)
+      t.is(monitorTrace({ header, lines: edited }).rules[rule].status, 'violated', `seed ${seed}`)
+      found.add(rule)
+    }
+    if (!lines.some(({ applied }) => applied)) continue
+    const unasked = lines.map((line) => ({ ...line, results: { ...line.results, arrived: [] } }))
+    t.is(monitorTrace({ header, lines: unasked }).violations[0]?.rule, 'ExecutedAtMostOnce')
+  }
+  t.is(found.size, edits.length)
+})
+
+slowTest(
+  'a forgotten command causes no violation, and a wrong success is still found after it',
+  (t) => {
+    const length = 2 * WINDOW_SIZE + 10
+    const lines = [
+      ELECTED,
+      arrive('c1'),
+      ...Array.from({ length }, (_, k) => [arrive(`c${k + 1}`), set(k + 1, `k${k}`)]).flat(),
+      succeed('c1', 1),
+      apply(length + 1, 'c1', { writes: {} }),
+      BEGIN,
+      serve('k0', 1),
+      { server: 's2', results: { succeeded: ['never'] } },
+    ]
+    const { violations } = monitorLines(lines, HEADER)
+    t.is(violations.length, 1)
+    t.regex(violations[0]?.message ?? '', /"never" had succeeded/)
+  },
+)
