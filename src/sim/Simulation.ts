@@ -273,4 +273,5 @@ export const completeHeaderOf = (
 ): TraceHeader => ({
   ...headerOf(config, implementation),
   ...declarationsOf(constantsOf(config), order),
+  complete: ['changes', 'steps', 'received', 'arrivals', 'outcomes'],
 })

@@ -3,16 +3,17 @@
  * use to the lines of Observe.ts: digests, reads, results, configurations and recovered snapshots.
  */
 import { sameConfiguration } from '../raft/Configuration.ts'
-import { slice, termAt } from '../raft/Log.ts'
+import type { Effect } from '../raft/Effect.ts'
+import { isSessionRequest, slice, termAt } from '../raft/Log.ts'
 import type { Constants } from '../raft/Constants.ts'
 import type { Server } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
-import { applied } from '../raft/StateMachine.ts'
-import { digestOf } from './Digest.ts'
+import { applied, type AppliedState } from '../raft/StateMachine.ts'
+import { abridged, digestOf } from './Digest.ts'
 import { type LoggedStep, restartLine, snapshotOf, stepLines } from './Observe.ts'
 import type { ObservedState } from './Observed.ts'
 import type { LineOrder, TraceHeader, TraceLine } from './RaftTrace.ts'
-import type { CommandResults, ReadMarks } from './Requests.ts'
+import { type AppliedEntry, type CommandResults, readIdOf, type ReadMarks } from './Requests.ts'
 
 const changesMembership = ({ options }: Constants): boolean =>
   options.JointConsensus || options.SingleServerChanges
@@ -29,29 +30,56 @@ export const declarationsOf = (
   }),
 })
 
+/** Returns the effect of a command's entry, or nothing for any other entry. The whole state is one key. */
+const effectOf = (
+  { index, entry, reply }: Extract<Effect, { readonly _tag: 'Apply' }>,
+  before: AppliedState,
+  after: AppliedState,
+): readonly AppliedEntry[] => {
+  if (reply === null || reply._tag === 'Registered') return []
+  const response = reply._tag === 'Executed' && { response: abridged(reply.response) }
+  const latestIn = ({ sessions }: AppliedState, id: number) =>
+    sessions.find(({ clientId }) => clientId === id)?.sequenceNum
+  const isSkipped =
+    isSessionRequest(entry) && latestIn(before, entry.clientId) === latestIn(after, entry.clientId)
+  const change = isSkipped ? { skipped: true } : { writes: { '': abridged(after.state) } }
+  return [{ index, ...response, ...change }]
+}
+
 /**
- * Returns a digest for each entry that a step applied. Servers apply entries in different batches, so
- * digests at the ends of steps alone would often have nothing to be compared with. The step keeps only
- * its final state machine, so this function applies the earlier entries again.
+ * Returns a digest for each entry that a step applied, and the effect of each command. Servers apply entries
+ * in different batches, so digests at the ends of steps alone would often have nothing to be compared with. The
+ * step keeps only its final state machine, so this function applies the earlier entries again.
  */
-const digestsOf = (
+const machineFields = (
   constants: Constants,
   { before, after, effects }: LoggedStep,
-): Pick<TraceLine, 'digest' | 'earlierDigests'> => {
+  logsEffects: boolean,
+): Pick<TraceLine, 'digest' | 'earlierDigests' | 'applied'> => {
   let { machine } = before
   // Keyed by index, so that the line stays valid if a faulty rule applies an entry twice.
   const digests = new Map<number, string>()
+  const commands: AppliedEntry[] = []
   for (const effect of effects) {
-    if (effect._tag !== 'Apply' || effect.index === after.lastApplied) continue
-    const previous = machine
-    machine = applied(constants, previous, effect.entry, effect.index).machine
-    digests.set(effect.index, digestOf(machine, previous))
+    if (effect._tag !== 'Apply') continue
+    const [previous, isLast] = [machine, effect.index === after.lastApplied]
+    machine = isLast
+      ? after.machine
+      : applied(constants, previous, effect.entry, effect.index).machine
+    const digest = digestOf(machine, previous)
+    if (!isLast) digests.set(effect.index, digest)
+    if (logsEffects) commands.push(...effectOf(effect, previous, machine))
   }
   return {
     ...(digests.size > 0 && { earlierDigests: [...digests.values()] }),
     digest: digestOf(after.machine, before.machine),
+    ...(commands.length > 0 && { applied: commands }),
   }
 }
+
+/** Returns a success or a served read with its value in the form that `applied` has. */
+const withShortValue = <A extends { readonly value: unknown }>(item: string | A): string | A =>
+  typeof item === 'string' ? item : { ...item, value: abridged(item.value) }
 
 /** Returns the variables that `"complete":["changes"]` could otherwise leave out of a whole run. */
 const initialValues = (constants: Constants, server: Server): ObservedState => ({
@@ -61,7 +89,7 @@ const initialValues = (constants: Constants, server: Server): ObservedState => (
 
 /**
  * Returns the lines for a step. The last one has the reads, the results, and the configuration if it changed. If the
- * step applied entries or served a read, that line also has lastApplied and digests. A step from term 0
+ * step applied entries or served a read, that line also has lastApplied and digests, and with `results` the effects of its commands. A step from term 0
  * logs its unchanged variables too, which tells the monitor that they are logged at all.
  */
 export const completeStepLines = (
@@ -76,6 +104,12 @@ export const completeStepLines = (
   const isFirst = before.currentTerm === 0
   const showsMachine =
     before.lastApplied !== after.lastApplied || reads?.served !== undefined || isFirst
+  // The digests come first, because they cache the hash of the state that a read returns.
+  const machine = showsMachine && machineFields(constants, step, results !== undefined)
+  // The initial state need not be null, which a trace assumes of a key that no entry has written.
+  const isInitial = after.machine.state === constants.machine.initial
+  const served = reads?.served?.map(isInitial || results === undefined ? readIdOf : withShortValue)
+  const succeeded = results?.succeeded?.map(withShortValue)
   const completed = (line: TraceLine): TraceLine => ({
     ...line,
     ...((reconfigures || showsMachine) && {
@@ -86,10 +120,14 @@ export const completeStepLines = (
         ...(showsMachine && { lastApplied: after.lastApplied }),
       },
     }),
-    ...(showsMachine && digestsOf(constants, step)),
+    ...machine,
     ...(isFirst && constants.options.ReadIndex && reads && { reads: { served: [] } }),
-    ...(reads && (reads.begun ?? reads.served) && { reads }),
-    ...(results && (results.succeeded ?? results.failed) && { results }),
+    ...(reads &&
+      Object.keys(reads).length > 0 && { reads: { ...reads, ...(served && { served }) } }),
+    ...(results &&
+      Object.keys(results).length > 0 && {
+        results: { ...results, ...(succeeded && { succeeded }) },
+      }),
   })
   const lines = stepLines(constants, step)
   return lines.map((line, k) => (k === lines.length - 1 ? completed(line) : line))

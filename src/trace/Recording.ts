@@ -46,7 +46,8 @@ export const restartLine = (
  *
  * @param reads the ids of the reads that begin and are served in this step, such as the `marks` that the
  *   host's `traceReads` returns. Without them, `check` reports that reads are not logged.
- * @param results the commands that succeed or fail in this step, such as the `marks` of `traceResults`
+ * @param results the commands that arrive or are answered in this step, such as the `marks` of
+ *   `traceResults`. If given, the lines also have the effect of each command that the step applied.
  */
 export const stepLines = (
   constants: Constants,
