@@ -29,6 +29,7 @@ interface ApiServer {
 }
 
 const MAX_BODY_BYTES = 1 << 14
+const NO_BYTES = Buffer.alloc(0)
 const MAX_SHOWN_COMMAND_LENGTH = 1 << 12
 const VERBS = new Map<string, StoreWrite[0]>([
   ['PUT', 'set'],
@@ -225,9 +226,10 @@ export const createApiHandler = (node: StoreNode, scheme: Scheme): RequestListen
     // A response has no socket while an earlier one is unsent. A client that pipelines requests and
     // never reads could otherwise make the server hold thousands of responses for one connection.
     if (response.socket === null) return void request.socket.destroy()
-    let body = Buffer.alloc(0)
+    let body: Buffer = NO_BYTES
     request.on('data', (chunk: Buffer) => {
-      if (body.length <= MAX_BODY_BYTES) body = Buffer.concat([body, chunk])
+      if (body.length === 0) body = chunk
+      else if (body.length <= MAX_BODY_BYTES) body = Buffer.concat([body, chunk])
     })
     request.on('end', () => void respond(server, request, body).then(send))
   }

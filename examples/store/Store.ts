@@ -46,19 +46,19 @@ type StoreResults = t.TypeOf<typeof responseCodec>
 /** A running server of the store. */
 export type StoreNode = RaftNode<StoreState, readonly StoreWrite[], StoreResults>
 
-const locate = (state: StoreState, key: string) => {
+const locate = (key: string) => {
   const hash = crc32(key)
-  const [p, b] = [hash % WIDTH, Math.floor(hash / WIDTH) % WIDTH]
-  const page = state[p] ?? []
-  const bucket = page[b] ?? []
-  return { p, b, page, bucket, value: bucket.find(([name]) => name === key)?.[1] ?? null }
+  return { p: hash % WIDTH, b: Math.floor(hash / WIDTH) % WIDTH }
 }
 
 /** Returns the value of `key`, or null if the key does not exist. */
-export const getValue = (state: StoreState, key: string): string | null => locate(state, key).value
+export const getValue = (state: StoreState, key: string): string | null => {
+  const { p, b } = locate(key)
+  return state[p]?.[b]?.find(([name]) => name === key)?.[1] ?? null
+}
 
 const sizeOf = (bucket: Bucket): number =>
-  bucket.reduce((size, [key, value]) => size + key.length + value.length + PAIR_OVERHEAD, 0)
+  bucket.reduce((size, pair) => size + pair[0].length + pair[1].length + PAIR_OVERHEAD, 0)
 
 /** Divides the buckets, in order, into chunks. A chunk has the form of a state with one page. */
 const split = (state: StoreState): readonly StoreState[] => {
@@ -85,17 +85,22 @@ export const store: StateMachine<StoreState, readonly StoreWrite[], StoreResults
   codecs: { state: stateCodec, command: commandCodec, response: responseCodec },
   initial: Array.from({ length: WIDTH }, () => Array.from({ length: WIDTH }, () => [])),
   apply: (before, writes) => {
-    let state = before
+    // V8 spreads a frozen array much faster than it runs `with`, `filter` or `find` on one.
+    const state = [...before]
     const response = writes.map(([verb, key, text]): WriteResult => {
-      const { p, b, page, bucket, value: old } = locate(state, key)
-      const pairs = bucket.filter(([name]) => name !== key)
+      const { p, b } = locate(key)
+      const page = [...(state[p] ?? [])]
+      const pairs = [...(page[b] ?? [])]
+      const at = pairs.findIndex((pair) => pair[0] === key)
+      const old = at < 0 ? null : (pairs.splice(at, 1)[0]?.[1] ?? null)
       if (verb !== 'delete') {
         const value = verb === 'append' ? (old ?? '') + text : text
         pairs.push([key, value])
         if (value.length > MAX_VALUE_LENGTH) return { rejected: 'ValueTooLong' }
         if (sizeOf(pairs) > MAX_BUCKET_SIZE) return { rejected: 'StoreFull' }
       }
-      state = state.with(p, page.with(b, pairs))
+      page[b] = pairs
+      state[p] = page
       return old !== null && old.length > MAX_RESPONSE_LENGTH ? old.length : old
     })
     return { state, response }
