@@ -27,6 +27,7 @@ import {
   type JournalCorruption,
   PREVIOUS_FORMAT,
 } from './JournalFormat.ts'
+import { inodeOf } from './JournalPath.ts'
 import { openWriter, temporaryOf, writeJournal } from './JournalWriter.ts'
 import { addPiece } from '../storage/Pieces.ts'
 import {
@@ -236,7 +237,10 @@ const openLocked = (path: string, lockFd: number): StableStorage => {
     fs.closeSync(fd)
     throw error
   }
-  const writer = openWriter({ identity, peers }, { path, fd, lockFd, last, length })
+  const writer = openWriter(
+    { identity, peers },
+    { path, fd, inode: inodeOf(fd), lockFd, last, length },
+  )
   let closed: Promise<void> | undefined
   let isRecovered = false
   return {

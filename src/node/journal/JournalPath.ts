@@ -6,20 +6,23 @@ import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import * as O from 'fp-ts/lib/Option.js'
 
+/** Identifies a file for as long as it is open. An inode number can exceed 2^53, as on overlayfs and Windows. */
+export type Inode = Readonly<Record<'dev' | 'ino', bigint>>
+
 /** An open journal, with the path and the lock file that it was opened with. */
 export interface JournalFile {
   readonly path: string
   readonly fd: number
+  readonly inode: Inode
   readonly lockFd: number
 }
 
-/** An inode number can exceed 2^53, as on overlayfs and Windows. */
-const EXACT = { bigint: true } as const
+export const inodeOf = (fd: number): Inode => fs.fstatSync(fd, { bigint: true })
 
-const statAt = (path: string): fs.BigIntStats | undefined =>
-  O.toUndefined(O.tryCatch(() => fs.statSync(path, EXACT)))
+const statAt = (path: string): Inode | undefined =>
+  O.toUndefined(O.tryCatch(() => fs.statSync(path, { bigint: true })))
 
-const isSameFile = (open: fs.BigIntStats, found: fs.BigIntStats | undefined): boolean =>
+const isSameFile = (open: Inode, found: Inode | undefined): boolean =>
   open.dev === found?.dev && open.ino === found.ino
 
 /**
@@ -27,10 +30,10 @@ const isSameFile = (open: fs.BigIntStats, found: fs.BigIntStats | undefined): bo
  * leads to another one. A path that leads nowhere is no reason to stop: the records are intact, and a restart
  * is refused until the operator restores the path.
  */
-export const checkPath = ({ path, fd }: JournalFile): void => {
-  const [open, found] = [fs.fstatSync(fd, EXACT), statAt(path)]
-  if (isSameFile(open, found)) return
-  if (open.nlink === 0n)
+export const checkPath = ({ path, fd, inode }: JournalFile): void => {
+  const found = statAt(path)
+  if (isSameFile(inode, found)) return
+  if (fs.fstatSync(fd).nlink === 0)
     throw new Error(
       `${path} was deleted or replaced while the server was running, so its data is lost. ` +
         'Remove the server from the cluster, and add one with a new id.',
@@ -46,12 +49,11 @@ export const checkPath = ({ path, fd }: JournalFile): void => {
  * Returns a path that leads to the open file, if there is one. On Linux, it follows a directory that has been
  * renamed, or whose link has been removed, so that checkpoints can continue there.
  */
-export const locate = ({ path, fd, lockFd }: JournalFile): string | undefined => {
-  const open = fs.fstatSync(fd, EXACT)
-  if (isSameFile(open, statAt(path))) return path
+export const locate = ({ path, inode, lockFd }: JournalFile): string | undefined => {
+  if (isSameFile(inode, statAt(path))) return path
   const lockPath = O.tryCatch(() => fs.readlinkSync(`/proc/self/fd/${lockFd}`))
   const moved = O.isSome(lockPath) ? join(dirname(lockPath.value), basename(path)) : path
-  return isSameFile(open, statAt(moved)) ? moved : undefined
+  return isSameFile(inode, statAt(moved)) ? moved : undefined
 }
 
 /**

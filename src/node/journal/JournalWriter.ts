@@ -18,7 +18,7 @@ import {
   truncateUnlessLink,
 } from './Files.ts'
 import { encodeRecord, FORMAT, type LastRecord, noRecord } from './JournalFormat.ts'
-import { checkPath, type JournalFile, locate, requireLocation } from './JournalPath.ts'
+import { checkPath, inodeOf, type JournalFile, locate, requireLocation } from './JournalPath.ts'
 import { copyPermissions, PRIVATE_MODE } from './Permissions.ts'
 import { piecesOf } from '../storage/Pieces.ts'
 import type { PeerJournal, ServerIdentity, StableStorage } from '../storage/Storage.ts'
@@ -250,7 +250,7 @@ const copyOrDiscard = async (
 /** Makes a complete and durable file the journal, which is at `path` and has no sync running. */
 const switchTo = async (journal: OpenJournal, path: string, file: RecordFile): Promise<void> => {
   const oldFd = journal.fd
-  Object.assign(journal, file, { replacement: null })
+  Object.assign(journal, file, { inode: inodeOf(file.fd), replacement: null })
   try {
     fs.closeSync(oldFd) // Windows cannot replace a file that is open.
     await promisify(fs.rename)(temporaryOf(path), path)

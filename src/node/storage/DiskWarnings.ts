@@ -12,25 +12,21 @@ import type { Server } from '../../raft/Server.ts'
 export const watchWrites = (name: string, timeoutMs: number, warn: (warning: string) => void) => {
   let pending = 0
   let isHung = false
-  let timer: ReturnType<typeof setTimeout> | undefined
-  const onTimeout = (): void => {
-    isHung = true
-    warn(
-      `${name} has completed no write for ${timeoutMs} ms, so this server counts as failed. Check its disk, unless it is installing a large snapshot.`,
-    )
-  }
-  const restartTimer = (): void => {
-    clearTimeout(timer)
-    if (pending > 0) timer = setTimeout(onTimeout, timeoutMs)
-  }
+  // Refreshing one timer costs much less than creating and clearing a timer for each write.
+  const timer = setTimeout(() => {
+    isHung = pending > 0
+    if (isHung)
+      warn(
+        `${name} has completed no write for ${timeoutMs} ms, so this server counts as failed. Check its disk, unless it is installing a large snapshot.`,
+      )
+  }, timeoutMs).unref()
   const onSettled = (): void => {
-    pending--
-    restartTimer()
+    if (--pending > 0) timer.refresh()
     if (isHung) warn(`${name} is responding again`)
     isHung = false
   }
   return <A>(write: Promise<A>): Promise<A> => {
-    if (++pending === 1) restartTimer()
+    if (++pending === 1) timer.refresh()
     void write.then(onSettled, onSettled)
     return write
   }
