@@ -101,7 +101,7 @@ export const exerciseStart = (
 
 /** Returns the goal's advice for a run, or null if the run is on course or has reached the goal. */
 export const adviceOf = ({ reached, advice }: ExerciseGoal, run: ScenarioRun): string | null =>
-  reached(run) === null ? (advice?.(run) ?? null) : null
+  reached(run) === null ? advice(run) : null
 
 /** Advances playback by `ms` milliseconds, but pauses at a moment that has a new outcome. */
 export const advanceToGoal = (goal: ExerciseGoal, player: Player, ms: number): Player => {

@@ -60,28 +60,37 @@ const OPTION_ITEMS: readonly (readonly [keyof Options, name: string, verb: strin
   ['AsynchronousStorage', 'Finish a disk write', 'write'],
 ]
 
+const NO_LEADER = 'only a leader can change the membership, and there is none'
+
 /**
  * Returns the items that ask the leader to add server `id` as a voter, to remove it, or, with joint
- * consensus, to replace it. Returns no items if there is no leader or membership cannot change.
+ * consensus, to replace it. Returns no items if membership cannot change. Without a leader, the
+ * items are disabled, and follow the server's own configuration.
  */
 const membershipItems = (run: ScenarioRun, id: ServerId): readonly MenuItem[] => {
   const { cluster } = lastOf(run)
   const { JointConsensus, SingleServerChanges } = cluster.constants.options
   const leader = leaderOf(cluster)
-  if (leader === undefined || !(JointConsensus || SingleServerChanges)) return []
-  const { voters } = configurationOf(cluster.constants, leader)
-  const changeTo = (ids: readonly ServerId[]): string => `change ${leader.id} to ${ids.join(' ')}`
+  const recipient = leader ?? cluster.nodes[id]?.server
+  if (recipient === undefined || !(JointConsensus || SingleServerChanges)) return []
+  const item = (name: string, command: string): MenuItem =>
+    leader === undefined
+      ? { name, command, needsValue: false, disabledReason: NO_LEADER }
+      : menuItem(run, name, command)
+  const { voters } = configurationOf(cluster.constants, recipient)
+  const changeTo = (ids: readonly ServerId[]): string =>
+    `change ${recipient.id} to ${ids.join(' ')}`
   if (!voters.includes(id)) {
-    const add = JointConsensus ? changeTo([...voters, id]) : `add ${id} through ${leader.id}`
-    return [menuItem(run, 'Add as voter', add)]
+    const add = JointConsensus ? changeTo([...voters, id]) : `add ${id} through ${recipient.id}`
+    return [item('Add as voter', add)]
   }
-  if (!JointConsensus) return [menuItem(run, 'Remove voter', `remove ${id} through ${leader.id}`)]
+  if (!JointConsensus) return [item('Remove voter', `remove ${id} through ${recipient.id}`)]
   const others = voters.filter((voter) => voter !== id)
   return [
-    menuItem(run, 'Remove voter', changeTo(others)),
+    item('Remove voter', changeTo(others)),
     ...cluster.constants.servers
       .filter((server) => !voters.includes(server))
-      .map((server) => menuItem(run, `Replace with ${server}`, changeTo([...others, server]))),
+      .map((server) => item(`Replace with ${server}`, changeTo([...others, server]))),
   ]
 }
 

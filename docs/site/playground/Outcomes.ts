@@ -10,18 +10,20 @@ import {
   termAt,
   toEntries,
 } from '../../../src/raft/Log.ts'
-import type { ServerId } from '../../../src/raft/Scalars.ts'
-import type { Server } from '../../../src/raft/Server.ts'
+import type { ServerId, Term } from '../../../src/raft/Scalars.ts'
+import type { Disk, Server } from '../../../src/raft/Server.ts'
 import type { Cluster } from '../scenario/Cluster.ts'
+import type { Node } from '../scenario/Node.ts'
+import { crosses } from '../scenario/Partition.ts'
 import { lastOf, type RunMoment, type ScenarioRun } from '../scenario/Run.ts'
 import { losesMessage, receivedAt } from './Delivery.ts'
-import { runningServers } from './Display.ts'
+import { leaderOf, runningServers } from './Display.ts'
 
 export interface ExerciseCheck {
   /** Returns an explanation of the outcome if the run has reached the goal, and null otherwise. */
   readonly reached: (run: ScenarioRun) => string | null
   /** Explains why a run that has not reached the goal is off course. Returns null if it is not. */
-  readonly advice?: (run: ScenarioRun) => string | null
+  readonly advice: (run: ScenarioRun) => string | null
 }
 
 const START_OVER = 'Press “Start over” to try again.'
@@ -31,6 +33,26 @@ const serverIn = (moment: RunMoment | undefined, id: ServerId): Server | undefin
 
 const serversOf = ({ nodes }: Cluster): readonly Server[] =>
   Object.values(nodes).map(({ server }) => server)
+
+const hasCommand = (run: ScenarioRun, pattern: RegExp): boolean =>
+  run.slice(1).some(({ command }) => pattern.test(command))
+
+/** Returns the advice for a cluster without a leader, in an exercise that needs one. */
+const leaderlessAdvice = (run: ScenarioRun, task: string): string | null =>
+  leaderOf(lastOf(run).cluster) === undefined
+    ? `There is no leader, and only a leader can ${task}. To elect one, make a server time out, and deliver the messages.`
+    : null
+
+/** Returns the advice for a server that the leader must reach, but cannot. */
+const unreachableAdvice = ({ cluster }: RunMoment, ids: readonly ServerId[]): string | null => {
+  const source = leaderOf(cluster)?.id ?? ''
+  const down = ids.find((id) => cluster.nodes[id]?.up !== true)
+  if (down !== undefined) return `${down} receives nothing while it is down. Restart it.`
+  const cutOff = ids.find((dest) => crosses(cluster.partition, { source, dest }))
+  return cutOff === undefined
+    ? null
+    : `The partition drops the messages between ${source} and ${cutOff}. Reconnect them.`
+}
 
 /** Returns the step in which s1 stops leading term 1, or -1 if it is still running as that leader. */
 const stepDownIndex = (run: ScenarioRun): number =>
@@ -47,10 +69,13 @@ export const staleLeader: ExerciseCheck = {
       ? 's1 saw a higher term, adopted it, and became a follower. As a stale leader, it could no longer commit entries.'
       : null
   },
-  advice: (run) =>
-    stepDownIndex(run) < 0
-      ? null
-      : `s1 crashed, but the task is to make it step down without a crash. ${START_OVER}`,
+  advice: (run) => {
+    if (stepDownIndex(run) >= 0)
+      return `s1 crashed, but the task is to make it step down without a crash. ${START_OVER}`
+    return lastOf(run).cluster.partition.length > 0 || run.slice(1).some(losesMessage)
+      ? 's1 does not step down for lack of messages. It must receive one with a higher term.'
+      : null
+  },
 }
 
 const latestTerm = ({ cluster }: RunMoment): number =>
@@ -85,14 +110,37 @@ export const splitVote: ExerciseCheck = {
       ? null
       : `The vote was split in term ${latestTerm(split)}. After a split vote, the servers time out and try again, and randomized timeouts make another split unlikely.`
   },
-  advice: (run) =>
-    hasLostMessage(run, lastOf(run))
-      ? `A message was lost in this term, but the task is to split the vote without losing any. ${START_OVER}`
-      : null,
+  advice: (run) => {
+    const moment = lastOf(run)
+    if (hasLostMessage(run, moment))
+      return `A message was lost in this term, but the task is to split the vote without losing any. ${START_OVER}`
+    const term = latestTerm(moment)
+    const servers = serversOf(moment.cluster)
+    const voters = servers.filter(({ currentTerm }) => currentTerm === term)
+    const winner = voters.find(({ id }) => votesFor(voters, id) * 2 > servers.length)
+    return winner === undefined
+      ? null
+      : `${winner.id} has a majority of the votes in term ${term}. A split vote needs two candidates in the same term, and at most two votes for each. ${START_OVER}`
+  },
 }
 
 const allLogsMatch = ({ cluster }: RunMoment): boolean =>
   new Set(serversOf(cluster).map(({ log }) => JSON.stringify(toEntries(log)))).size === 1
+
+/** Returns the servers whose logs start with the leader's whole log, and then go on. */
+const serversAhead = (cluster: Cluster): readonly ServerId[] => {
+  const log = leaderOf(cluster)?.log
+  return serversOf(cluster)
+    .filter((s) => log && s.log.length > log.length && termAt(s.log, log.length) === lastTerm(log))
+    .map(({ id }) => id)
+}
+
+const heartbeatAdvice = (run: ScenarioRun): string | null => {
+  const ahead = serversAhead(lastOf(run).cluster)
+  return ahead.length > 0 && hasCommand(run, /^heartbeat /)
+    ? `A heartbeat does not remove the extra entries on ${ahead.join(' and ')}, because it carries no entry that conflicts with them. Write a command to the leader.`
+    : null
+}
 
 /** The leader of term 8 can repair the logs, but electing c or d is also a solution. */
 export const figure7: ExerciseCheck = {
@@ -103,6 +151,10 @@ export const figure7: ExerciseCheck = {
       ? 'The leader backed up until each log matched its own. Servers c and d kept their extra entries until a new entry conflicted with them.'
       : 'The logs matched after another election. A follower deletes an entry only if it conflicts with an entry from the leader.'
   },
+  advice: (run) =>
+    leaderlessAdvice(run, 'repair a log') ??
+    unreachableAdvice(lastOf(run), run[0].cluster.constants.servers) ??
+    heartbeatAdvice(run),
 }
 
 /** In Figure 8, x is the only entry from term 2, and is at index 2. */
@@ -149,17 +201,63 @@ export const figure8: ExerciseCheck = {
       ? 'This is Figure 8(d): x was on a majority, but y has overwritten it on so many servers that it can never be committed. Committing x required an entry from the leader’s own term.'
       : null
   },
-  advice: (run) =>
-    serversOf(lastOf(run).cluster).filter(holdsX).length < 3
-      ? 'x is no longer on a majority, but it may still be committed by a server that has a copy. To lose x, replicate y to the other servers.'
-      : null,
+  advice: (run) => {
+    const { cluster } = lastOf(run)
+    if (serversOf(cluster).filter(holdsX).length < 3)
+      return 'x is no longer on a majority, but it may still be committed by a server that has a copy. To lose x, replicate y to the other servers.'
+    const leader = leaderOf(cluster)
+    if (leader === undefined || !holdsX(leader) || lastTerm(leader.log) === leader.currentTerm)
+      return null
+    return hasCommand(run, /^heartbeat /)
+      ? `Heartbeats do not commit x, because it is from an earlier term. ${leader.id} must first commit an entry from its own term.`
+      : null
+  },
 }
+
+const nodesIn = (run: ScenarioRun): readonly Node[] =>
+  run.flatMap(({ cluster }) => Object.values(cluster.nodes))
+
+const hasVote = ({ currentTerm, votedFor }: Disk, term: Term): boolean =>
+  currentTerm === term && votedFor !== null
+
+/** Returns true if a server has crashed with a vote in `term` that its disk lacks. */
+const hasLostVote = (run: ScenarioRun, term: Term): boolean =>
+  nodesIn(run).some(({ server, disk }) => hasVote(server, term) && !hasVote(disk, term))
+
+const savedVoteAdvice = (run: ScenarioRun, term: Term): string | null => {
+  const crashed = nodesIn(run).findLast(({ up, disk }) => !up && hasVote(disk, term))
+  return crashed === undefined
+    ? null
+    : `${crashed.server.id} had saved its vote before it crashed, so it will not vote again in term ${term}. Only “Deliver, then crash” stops a voter between its response and its disk write.`
+}
+
+const differentTermsAdvice = ({ history }: RunMoment): string | null => {
+  const [latest, ...earlier] = [...history.leaders].toSorted(([a], [b]) => b - a)
+  const other = earlier.find(([, id]) => id !== latest?.[1])
+  return latest === undefined || other === undefined
+    ? null
+    : `${other[1]} won term ${other[0]}, and ${latest[1]} won term ${latest[0]}. Raft allows leaders in different terms. The second candidate must time out before it learns of the first one’s term.`
+}
+
+const endedElectionAdvice = ({ cluster }: RunMoment, term: Term): string | null =>
+  Object.values(cluster.nodes).every(({ disk }) => hasVote(disk, term)) &&
+  !cluster.inFlight.some(({ type }) => type.startsWith('RequestVote'))
+    ? `Every server has saved a vote in term ${term}, so that election is over. Two candidates need the vote of the third server, which must forget the first one. ${START_OVER}`
+    : null
 
 export const twoLeaders: ExerciseCheck = {
   reached: (run) =>
     lastOf(run).violated.includes('Election Safety')
       ? 'Two leaders in one term: a server lost its vote in a crash and voted again. A server must persist its vote before it responds.'
       : null,
+  advice: (run) => {
+    const moment = lastOf(run)
+    const term = latestTerm(moment)
+    const mistake = hasLostVote(run, term)
+      ? null
+      : (savedVoteAdvice(run, term) ?? differentTermsAdvice(moment))
+    return mistake ?? endedElectionAdvice(moment, term)
+  },
 }
 
 export const anyViolation: ExerciseCheck = {
@@ -167,6 +265,10 @@ export const anyViolation: ExerciseCheck = {
     const { violated } = lastOf(run)
     return violated.length > 0 ? `Violated: ${violated.join(', ')}.` : null
   },
+  advice: (run) =>
+    lastOf(run).line === 0
+      ? 'Your action replaced the rest of the prepared run, and no property has failed so far. Press “Start over” to step through that run.'
+      : null,
 }
 
 const committedEntriesOf = ({ history }: RunMoment): readonly Entry[] =>
@@ -190,22 +292,33 @@ export const replacement: ExerciseCheck = {
   advice: (run) =>
     run.some(hasOtherChange)
       ? 'This run has a change other than replacing s3 with s4. Press “Start over”, and choose “Replace with s4” in the menu of s3.'
-      : null,
+      : leaderlessAdvice(run, 'change the membership'),
 }
 
 /** Returns the first state of s3 in which its log is not empty, if there is one. */
 const firstProgressOfS3 = (run: ScenarioRun): Server | undefined =>
   run.map((moment) => serverIn(moment, 's3')).find((s3) => s3 !== undefined && s3.log.length > 0)
 
+const hasSnapshot = ({ snapshot }: Server): boolean => snapshot.lastIncludedIndex > 0
+
 export const snapshotSent: ExerciseCheck = {
   reached: (run) =>
     (firstProgressOfS3(run)?.snapshot.lastIncludedIndex ?? 0) > 0
       ? 'The leader had compacted the entries that s3 needed, so it sent a snapshot instead.'
       : null,
-  advice: (run) =>
-    firstProgressOfS3(run) === undefined
+  advice: (run) => {
+    if (firstProgressOfS3(run) !== undefined)
+      return `s3 received entries instead of a snapshot, because the leader still had them. ${START_OVER}`
+    const { cluster } = lastOf(run)
+    const leader = leaderOf(cluster)
+    if (leader === undefined) return leaderlessAdvice(run, 'send a snapshot')
+    if (hasSnapshot(leader))
+      return hasCommand(run, /^heartbeat /) ? unreachableAdvice(lastOf(run), ['s3']) : null
+    const follower = serversOf(cluster).find(hasSnapshot)
+    return follower === undefined
       ? null
-      : `s3 received entries instead of a snapshot, because the leader still had them. ${START_OVER}`,
+      : `${follower.id} has compacted only its own log. The leader ${leader.id} still has the entries, so it would send them.`
+  },
 }
 
 /** Returns the read round that a read at s1 waits for, or null if s1 has no such read. */
@@ -236,7 +349,10 @@ export const deposedRead: ExerciseCheck = {
       : null,
   advice: (run) => {
     const index = stepDownIndex(run)
-    if (index < 0) return null
+    if (index < 0)
+      return hasCommand(run, /^read s[23]$/) && pendingRoundIn(lastOf(run)) === null
+        ? 'That read went to a current leader. Send one to s1, which does not know that it has been replaced.'
+        : null
     return pendingRoundIn(run[index - 1]) === null
       ? `s1 lost its leadership before it received a read. ${START_OVER}`
       : `s1 lost its leadership before it received a response to its read round. ${START_OVER}`

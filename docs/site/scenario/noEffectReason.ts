@@ -13,6 +13,9 @@ import type { Constants } from '../../../src/raft/Constants.ts'
 import type { Leader, Server } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 
+const unlessLeader = ({ id, role }: Server): string | null =>
+  role._tag === 'Leader' ? null : `${id} is not the leader`
+
 /** Returns the reason that the server cannot start any membership change, or null if it can. */
 const membershipChangeBlocker = (constants: Constants, s: Server): string | null => {
   const { options } = constants
@@ -42,9 +45,7 @@ const catchUpBlocker = (
 
 const readBlocker = ({ options }: Constants, s: Server): string | null => {
   if (!options.ReadIndex) return 'read-only queries require ReadIndex'
-  return s.role._tag === 'Leader'
-    ? `${s.id} has not yet committed an entry from its own term`
-    : null
+  return unlessLeader(s) ?? `${s.id} has not yet committed an entry from its own term`
 }
 
 const requestBlocker = ({ id, role }: Server): string | null => {
@@ -76,6 +77,7 @@ const blockerOf = (constants: Constants, s: Server, event: Event): string | null
     case 'ClientRequest':
     case 'HeartbeatTimeout':
     case 'TransferLeadership':
+    case 'StartRound':
       return requestBlocker(s)
     case 'AddLearner':
     case 'RemoveLearner':
@@ -96,6 +98,16 @@ const blockerOf = (constants: Constants, s: Server, event: Event): string | null
         (s.role._tag === 'Leader' ? catchUpBlocker(constants, s, s.role, joining) : null)
       )
     }
+    case 'LeaderContactTimeout':
+      return `${s.id} has no recent contact with a leader`
+    case 'QuorumContactTimeout':
+      return constants.options.CheckQuorum
+        ? `${s.id} is a quorum by itself`
+        : 'a leader steps down by itself only with CheckQuorum'
+    case 'LeaseTimeout':
+      return unlessLeader(s) ?? `${s.id} has no lease`
+    case 'TransferTimeout':
+      return unlessLeader(s) ?? `${s.id} is not transferring leadership`
     case 'Read':
       return readBlocker(constants, s)
     default:

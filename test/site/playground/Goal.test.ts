@@ -237,10 +237,20 @@ for (const [name, commands] of NEAR_MISSES)
 
 const REPLACE_S3 = 'change s1 to s1 s2 s4; deliver'
 
+const LOSE_VOTE = 'timeout s1; deliver s1 s2 crash after sending 1'
+
 const DEAD_ENDS: readonly (readonly [GoalName, commands: string, reason: RegExp])[] = [
   ['learn/terms', 'crash s1; restart s1', /s1 crashed/],
   ['learn/terms', 'heartbeat s2; deliver s2 s1 crash after sending 1', /s1 crashed/],
   ['learn/leader-election', 'timeout s1; timeout s4; drop s1 s3', /message was lost/],
+  ['learn/leader-election', 'timeout s1; deliver', /^s1 has a majority of the votes in term 1/],
+  ['learn/crashes-and-partitions', 'timeout s1; deliver', /^Every server has saved a vote/],
+  [
+    'learn/crashes-and-partitions',
+    `${LOSE_VOTE}; drop s2 s1; restart s2; timeout s3; deliver`,
+    /^Every server has saved a vote in term 1/,
+  ],
+  ['learn/safety', 'crash s3', /replaced the rest of the prepared run/],
   ['practice/membership-changes', 'change s1 to s1 s3 s4; deliver', /a change other/],
   ['practice/membership-changes', `${REPLACE_S3}; change s1 to s1 s2 s3`, /a change other/],
   ['practice/membership-changes', `change s1 to s1 s2; deliver; ${REPLACE_S3}`, /a change other/],
@@ -262,9 +272,52 @@ const DEAD_ENDS: readonly (readonly [GoalName, commands: string, reason: RegExp]
 
 for (const [name, commands, reason] of DEAD_ENDS)
   test(`the ${name} exercise suggests starting over after: ${commands}`, async (t) => {
-    const run = after(await startOf(name), commands.split('; '))
+    const run = after(upTo(await startOf(name), 0), commands.split('; '))
     const advice = adviceOf(goals[name], run) ?? ''
     t.is(goals[name].reached(run), null)
     t.regex(advice, reason)
     t.regex(advice, /Start over/)
   })
+
+/** Attempts that fail, although the reader can go on from them. */
+const DETOURS: readonly (readonly [GoalName, commands: string, reason: RegExp])[] = [
+  ['learn/terms', 'partition s1', /must receive one with a higher term/],
+  ['learn/log-replication', 'deliver; heartbeat L; deliver', /extra entries on c and d/],
+  ['learn/log-replication', 'crash f', /^f receives nothing while it is down/],
+  ['learn/log-replication', 'partition e', /between L and e\. Reconnect/],
+  ['learn/log-replication', 'crash L', /only a leader can repair a log/],
+  ['learn/committing-entries', 'heartbeat s1; deliver', /^Heartbeats do not commit x/],
+  [
+    'learn/crashes-and-partitions',
+    'timeout s1; deliver s1 s2; crash s2; restart s2; timeout s3; deliver s3 s2',
+    /^s2 had saved its vote before it crashed/,
+  ],
+  [
+    'learn/crashes-and-partitions',
+    'timeout s1; deliver; timeout s2; exchange s2 s3',
+    /^s1 won term 1, and s2 won term 2/,
+  ],
+  [
+    'learn/crashes-and-partitions',
+    `${LOSE_VOTE}; deliver; restart s2; timeout s3; exchange s2 s3`,
+    /^s1 won term 1, and s3 won term 2/,
+  ],
+  ['practice/membership-changes', 'crash s1', /only a leader can change the membership/],
+  ['practice/log-compaction', 'snapshot s2', /^s2 has compacted only its own log/],
+  ['practice/log-compaction', 'snapshot s1; heartbeat s1; deliver', /^s3 receives nothing/],
+  ['practice/linearizable-reads', 'read s2', /Send one to s1/],
+]
+
+for (const [name, commands, reason] of DETOURS)
+  test(`the ${name} exercise explains the failure of: ${commands}`, async (t) => {
+    const run = after(await startOf(name), commands.split('; '))
+    t.regex(adviceOf(goals[name], run) ?? '', reason)
+  })
+
+test('an item of a server’s menu stays when it cannot be chosen, and says why', async (t) => {
+  const reasonOf = (run: ScenarioRun, item: string) =>
+    serverMenuItems(run, 's3').find(({ name }) => name === item)?.disabledReason ?? ''
+  const leaderless = after(await startOf('practice/membership-changes'), ['crash s1'])
+  t.regex(reasonOf(leaderless, 'Replace with s4'), /^only a leader can change the membership/)
+  t.is(reasonOf(await startOf('practice/linearizable-reads'), 'Read'), 's3 is not the leader')
+})

@@ -161,12 +161,17 @@ const NO_EFFECT_CASES: readonly (readonly [text: string, output: RegExp])[] = [
   ],
   [
     'cluster s1 s2\nlapse s1',
-    /minimum election timeout, with no effect: this event does not apply to s1 in its current state\n$/,
+    /minimum election timeout, with no effect: s1 has no recent contact with a leader\n$/,
   ],
   [
     'cluster s1 s2\nround s2 through s1',
-    /a catch-up round for s2, with no effect: this event does not apply to s1 in its current state\n$/,
+    /a catch-up round for s2, with no effect: s1 is not the leader\n$/,
   ],
+  ['cluster s1 s2 with ReadIndex, LeaderNoOp\nread s1', /no effect: s1 is not the leader\n$/],
+  ['cluster s1\nquietly timeout s1\nlapse s1', /no effect: a leader steps down .* CheckQuorum\n$/],
+  ['cluster s1 with CheckQuorum\nquietly timeout s1\nlapse s1', /s1 is a quorum by itself\n$/],
+  ['cluster s1\nquietly timeout s1\nexpire s1', /no effect: s1 has no lease\n$/],
+  ['cluster s1\nquietly timeout s1\nabort s1', /s1 is not transferring leadership\n$/],
 ]
 
 test('the narration explains why a command has no effect', (t) => {
