@@ -52,7 +52,7 @@ const isSymbol = (text: string): text is keyof typeof MEANINGS => Object.hasOwn(
 const isWord = (symbol: string): boolean => /\w$/.test(symbol)
 
 const anyOf = (symbols: readonly string[]): string =>
-  symbols.map((symbol) => RegExp.escape(symbol)).join('|')
+  symbols.map((symbol) => symbol.replace(/\W/g, '\\$&')).join('|')
 
 const WORDS = anyOf(Object.keys(MEANINGS).filter(isWord))
 const PUNCTUATION = anyOf(Object.keys(MEANINGS).filter((symbol) => !isWord(symbol)))

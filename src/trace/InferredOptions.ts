@@ -211,9 +211,7 @@ export const createInferredOptions = (membership?: TraceHeader['membership']): I
     },
     hidesWrites: () => showsLateWrites() && !normalize(inferred).includes('AsynchronousStorage'),
     names: () =>
-      normalize(
-        showsLateWrites() ? inferred.union(new Set(['AsynchronousStorage'] as const)) : inferred,
-      )
+      normalize(showsLateWrites() ? new Set(inferred).add('AsynchronousStorage') : inferred)
         .filter((name) => name !== 'ConfigurationAppliedLate' || membership !== 'on-append')
         .filter((name) => name !== 'LeaderNoOp' || !lateNoOps.isFound()),
   }

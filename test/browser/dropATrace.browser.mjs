@@ -62,12 +62,20 @@ for (const window of [WIDE, NARROW]) {
     t.regex(await page.getByRole('dialog').innerText(), /entry 1 \[1:x\]/)
     await time.press('ArrowLeft')
     t.is((await servers(page)).at(-1), 's3 follower term 3')
+
+    await page.locator('main').getByRole('link', { name: 'quick start' }).click()
+    await verdict.waitFor({ state: 'detached' })
+    await page.goBack()
+    t.regex(await failed.innerText(), /TermAt\(i, N\) = currentTerm\[i\]\s+1 = 3/)
     t.deepEqual(errors, [])
   })
 }
 
 test('per-server trace files that are dropped together are checked as one run', async (t) => {
   const { page } = await openPage(t, PAGE)
+  // Safari has this function only since 18.2. The site's type check rules out other recent ones.
+  await page.addInitScript(() => delete RegExp.escape)
+  await page.reload()
   const lines = readFileSync(TRACE, 'utf8').trim().split('\n')
   const [header = '', ...steps] = lines
   const logs = ['s1', 's2', 's3'].map((server) => ({

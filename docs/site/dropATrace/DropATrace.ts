@@ -87,9 +87,13 @@ const renderChoices = (start: (entries: Entries) => void): VNode =>
     }),
   ])
 
+/** Outlives the component, so that the result is still there when the user returns from another page. */
+const phase = shallowRef<Phase>({ name: 'idle', status: '' })
+
+const CANCELED = 'The check was canceled.'
+
 /** Runs one check at a time. `reveal` is called after a check has started or ended. */
 const useCheck = (reveal: () => void) => {
-  const phase = shallowRef<Phase>({ name: 'idle', status: '' })
   let current: Job | undefined
   const stop = (status: string): void => {
     current = undefined
@@ -117,14 +121,15 @@ const useCheck = (reveal: () => void) => {
     }
   }
   onUnmounted(() => {
-    stop('')
+    // The playground needs the same worker.
+    if (phase.value.name === 'checking') stop(CANCELED)
   })
-  return { phase, run, stop }
+  return { run, stop }
 }
 
 export const dropATrace = defineComponent(() => {
   const output = ref<HTMLElement>()
-  const { phase, run, stop } = useCheck(() => {
+  const { run, stop } = useCheck(() => {
     output.value?.scrollIntoView({ block: phase.value.name === 'done' ? 'start' : 'nearest' })
     // The button that started the check may be gone, and the focus with it.
     output.value?.focus({ preventScroll: true })
@@ -136,7 +141,7 @@ export const dropATrace = defineComponent(() => {
     if (now.name === 'checking')
       return [
         renderProgress(now.progress, () => {
-          stop('The check was canceled.')
+          stop(CANCELED)
         }),
       ]
     const { entries, followed } = now.job
