@@ -26,6 +26,10 @@ test('a write survives a rolling restart, and the dashboard tracks the servers a
   await prompt()
   await retry('set x red')
   t.regex(await type('restart'), /restarted s1 s2 s3 s4 s5/)
+  await waitFor('the dashboard to see s5', async () => {
+    const { servers } = await (await fetch(`http://127.0.0.1:${port}/live.json`)).json()
+    return servers.at(-1)?.[1].log.length > 0
+  })
   await type('kill s5')
   t.regex(await retry('get x'), /^"red"/)
   await retry('set y 7')
@@ -37,7 +41,7 @@ test('a write survives a rolling restart, and the dashboard tracks the servers a
   await page.goto(`http://127.0.0.1:${port}`)
   for (const selector of [
     '.node.Leader',
-    '.node.Down',
+    '.server:has(.node.Down) .box',
     '.box.committed',
     '.verdict.holds:has-text("so far")',
   ])

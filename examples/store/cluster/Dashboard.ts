@@ -24,14 +24,9 @@ const formatEntry = (entry: Entry): Entry => {
   return { ...entry, value }
 }
 
-const DOWN: ServerFrame = {
-  role: 'Down',
-  roleLabel: 'down',
-  term: null,
-  entriesBefore: 0,
-  log: [],
-  timeLeft: null,
-}
+const UNKNOWN = { term: null, entriesBefore: 0, log: [], timeLeft: null } as const
+
+const POLL_MS = 200
 
 const serverFrameOf = ({
   role,
@@ -56,6 +51,26 @@ const serverFrameOf = ({
   }
 }
 
+/**
+ * Polls the servers while `isOpen`, and returns a function that gives their latest frames. A server
+ * that is down keeps its last known term and log, even if no page was open when it went down.
+ */
+const watchServers = (cluster: StoreCluster, isOpen: () => boolean) => {
+  const frames = new Map<string, ServerFrame>()
+  const poll = async (): Promise<void> => {
+    for (const [name, status] of await fetchStatuses(cluster)) {
+      const last = frames.get(name) ?? UNKNOWN
+      frames.set(
+        name,
+        status ? serverFrameOf(status) : { ...last, role: 'Down', roleLabel: 'down' },
+      )
+    }
+    if (isOpen()) setTimeout(() => void poll(), POLL_MS).unref()
+  }
+  void poll()
+  return (): LiveStatus['servers'] => [...frames]
+}
+
 /** Bundles the dashboard and serves it on `port`. Resolves to the listening HTTP server. */
 export const serveDashboard = async (
   port: number,
@@ -71,27 +86,23 @@ export const serveDashboard = async (
   })
   const built = (extension: string) => () =>
     outputFiles.find(({ path }) => extname(path) === extension)?.text
-  const live = async (): Promise<LiveStatus> => {
-    const statuses = await fetchStatuses(cluster)
+  const live = (): LiveStatus => {
     const { passed, summary } = checker.status()
-    return {
-      servers: statuses.map(([name, status]) => [name, status ? serverFrameOf(status) : DOWN]),
-      holds: passed,
-      summary,
-    }
+    return { servers: frames(), holds: passed, summary }
   }
   const files = new Map<string | undefined, readonly [type: string, text: () => unknown]>([
     ['/', ['text/html', () => HTML]],
     ['/main.js', ['text/javascript', built('.js')]],
     ['/main.css', ['text/css', built('.css')]],
-    ['/live.json', ['application/json', async () => JSON.stringify(await live())]],
+    ['/live.json', ['application/json', () => JSON.stringify(live())]],
   ])
   const server = createServer((request, response) => {
     const [type, text] = files.get(request.url) ?? []
     if (type === undefined || !hasLoopbackHost(request)) return void response.writeHead(404).end()
     response.setHeader('content-type', `${type}; charset=utf-8`)
-    void Promise.resolve(text?.()).then((body) => response.end(body))
+    response.end(text?.())
   })
   await once(server.listen(port, LOOPBACK), 'listening')
+  const frames = watchServers(cluster, () => server.listening)
   return server
 }
