@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { test } from './browser.mjs'
+import { isInView } from './playgroundPage.mjs'
 import { hasFocus, openPage, overflow, violations } from './site.mjs'
 
 const PAGE = '/learn/playground'
@@ -48,7 +49,7 @@ const TOUR_STEPS = [
 
 const WIDE = { viewport: { width: 1280, height: 800 } }
 /** A phone-sized window. It also enables reduced motion, to test the page without animations. */
-const NARROW = { viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' }
+const NARROW = { viewport: { width: 390, height: 720 }, reducedMotion: 'reduce' }
 
 for (const window of [WIDE, NARROW]) {
   const { width, height } = window.viewport
@@ -70,6 +71,8 @@ for (const window of [WIDE, NARROW]) {
         x >= 0 && y >= 0 && x + buttonWidth <= width && y + buttonHeight <= height,
         `the ${button} button must be inside the viewport`,
       )
+      for (const selector of ['.time', '.properties'])
+        t.true(await isInView(page.locator(selector)), `${selector} at ${button}`)
       // The keyboard needs one key press per step.
       await (window === WIDE ? page.keyboard.press('Enter') : next.click())
     }
@@ -113,6 +116,11 @@ test('a link to a counterexample pauses at the bug and shows the false conjunct'
   t.deepEqual(await violations(page), [])
   await page.getByRole('slider').press('End')
   t.regex(await page.locator('.properties .violated').innerText(), /Leader Completeness/)
+  const violation = page.locator('.violation')
+  t.is(await violation.innerText(), 'Violated: Leader Completeness.')
+  t.true(await isInView(violation))
+  await page.getByRole('button', { name: 'play', exact: true }).click()
+  await page.locator('.notice', { hasText: 'The bug is off' }).waitFor()
   t.deepEqual(errors, [])
 })
 
@@ -134,7 +142,8 @@ test('a command to a partitioned leader waits, and fails after the partition hea
   await runUntil('.server:has(.Leader) ~ .server:has(.Leader)')
   await press('Send')
   await runUntil('.client .is-committed')
-  const results = async () => normalize(await page.locator('.client li').allInnerTexts())
+  const results = async () =>
+    normalize(await page.locator('.client li').allInnerTexts()).toReversed()
   t.regex(
     (await results()).join(),
     /^… x to s1 waiting for a response,✓ y to s[23] committed at index 1$/,
@@ -154,6 +163,7 @@ test('a command to a partitioned leader waits, and fails after the partition hea
   await page
     .getByRole('combobox', { name: 'Scenarios' })
     .selectOption({ label: 'Voting twice in one term' })
+  await press('Open')
   await runUntil('.prose:has-text("The bug")')
   t.deepEqual(errors, [])
 })

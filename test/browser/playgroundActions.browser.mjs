@@ -1,6 +1,7 @@
 /** Checks that the playground does what the reader did, and shows it. */
 import { test } from './browser.mjs'
 import { HEALTHY, isInView, openPlayground, PHONE } from './playgroundPage.mjs'
+import { overflow } from './site.mjs'
 
 const send = async (page, text) => {
   await page.locator('.client input').pressSequentially(text)
@@ -45,12 +46,24 @@ for (const window of [{}, PHONE])
     const commands = ['one', 'two', 'set x=1', 'onetwo', 'mammoth']
     for (const command of commands) await send(page, command)
     t.deepEqual((await logs())[0], commands)
-    const clipped = await page
-      .locator('.box span')
-      .evaluateAll((all) =>
-        all.filter((e) => e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight + 3),
-      )
-    t.is(clipped.length, 0)
+    const clipped = () =>
+      page
+        .locator('.box span')
+        .evaluateAll((all) =>
+          all.filter((e) => e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight + 3),
+        )
+    t.is((await clipped()).length, 0)
+    t.deepEqual(await page.locator('.client li b').allInnerTexts(), commands.toReversed())
+
+    const input = page.locator('.client input')
+    await input.fill('x'.repeat(41))
+    t.regex(await input.evaluate((node) => node.validationMessage), /at most 40 .* has 41/)
+    await input.fill('SET account:alice balance=100')
+    await input.press('Enter')
+    await page.getByRole('list', { name: 'log of s1' }).focus()
+    t.is((await logs())[0].length, 6)
+    t.is((await clipped()).length, 0)
+    t.is(await overflow(page), 0)
   })
 
 test('a crash during playback takes effect at the step on screen', async (t) => {
@@ -79,13 +92,15 @@ test('Pause and the menu of a message both stop the cluster at once', async (t) 
   t.true(page.url().includes('drop+first+s2+s1'))
 })
 
-test('a reader who follows the hints gets the minority’s entry overwritten', async (t) => {
-  const { page, press, runUntil, logs } = await openPlayground(t, HEALTHY)
+test('a reader who follows the hints on a phone gets the minority’s entry overwritten', async (t) => {
+  const { page, press, runUntil, logs } = await openPlayground(t, HEALTHY, PHONE)
   await press('Partition')
   await runUntil('.server:has(.Leader) ~ .server:has(.Leader)')
   t.regex(await page.locator('.prose').innerText(), /Send it a command/)
   await send(page, 'old')
   await runUntil('.server:nth-child(3) .box')
+  for (const selector of ['.guidance', '.play', 'button:text("Heal")', '.servers', '.client li'])
+    t.true(await isInView(page.locator(selector)), selector)
   await press('Heal')
   await runUntil('.server:nth-child(2):not(:has(.Leader))')
   t.regex(await page.locator('.prose').innerText(), /Send a command to s[345]/)
@@ -102,6 +117,16 @@ test('a command for a crashed server is refused next to the form, which keeps it
   t.regex(await page.locator('.client').innerText(), /Not sent: s2 is down/)
   t.is(await page.locator('.client input').inputValue(), 'one')
   t.regex(await page.locator('.narration').innerText(), /s2 crashes/)
+})
+
+test('basic Raft leads to a cluster with membership changes and snapshots', async (t) => {
+  const { page, press, act } = await openPlayground(t, HEALTHY)
+  await press('Open a cluster that has both')
+  await page.locator('.options', { hasText: 'Reset returns to basic Raft' }).waitFor()
+  await act('s2', 'Take a snapshot')
+  t.is(await page.locator('.box.snapshot').count(), 1)
+  await press('Reset')
+  t.regex(await page.locator('.options').innerText(), /Open a cluster/)
 })
 
 test('a cluster that reaches its last step says so', async (t) => {

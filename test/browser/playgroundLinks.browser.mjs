@@ -56,7 +56,11 @@ test('Back and Forward show the run in the address bar', async (t) => {
   await page.goBack()
   await expectRun('.free .Down', /crash\+s2/)
   await press('Reset')
-  await page.getByRole('combobox', { name: 'Scenarios' }).selectOption('break/VotesTwice')
+  const scenarios = page.getByRole('combobox', { name: 'Scenarios' })
+  // Neither of these is a choice, so neither adds to the history.
+  await scenarios.press('ArrowDown')
+  await scenarios.selectOption('break/VotesTwice')
+  await press('Open')
   await expectRun('.prose:has-text("The bug")', /VotesTwice/)
   await page.locator('.playground footer a').click()
   await page.locator('h1', { hasText: 'Terms' }).waitFor()
@@ -82,10 +86,11 @@ test('the recipient of a URL sees the commit that its sender saw', async (t) => 
 })
 
 test('a scenario that cannot be downloaded is reported, and the run stays', async (t) => {
-  const { page } = await openPlayground(t, HEALTHY)
+  const { page, press } = await openPlayground(t, HEALTHY)
   await page.route('**/Figure8d*', (route) => route.abort())
   const picker = page.getByRole('combobox', { name: 'Scenarios' })
   await picker.selectOption('Commitment/Figure8d')
+  await press('Open')
   await page.locator('.notice', { hasText: 'could not be loaded' }).waitFor()
   t.deepEqual([hashOf(page), await picker.inputValue()], [HEALTHY, ''])
   t.is(await page.locator('.node.Leader').count(), 1)

@@ -187,7 +187,7 @@ const captionAt = (
       ? `Within the model’s bounds, this is the shortest run in which the bug violates ${breaks}.`
       : steps[k]?.wrong
         ? `The bug takes effect in step ${k + 1}.`
-        : `The rest of the run leads to a violation of ${breaks}. Any steps that you add follow the correct rules.`
+        : `The rest of the run leads to a violation of ${breaks}.`
   return `The bug: ${bug}.\n\n${detail}`
 }
 

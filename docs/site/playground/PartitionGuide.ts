@@ -72,7 +72,11 @@ export const addressedLeaderOf = (cluster: Cluster): Server | undefined => {
 
 const quoted = (entry: Entry): string => `“${entryLabel(entry)}”`
 
-const staleEntryHint = (cluster: Cluster, { holder, index, entry }: StaleEntry): string | null => {
+const staleEntryHint = (
+  cluster: Cluster,
+  { holder, index, entry }: StaleEntry,
+  toWait: string,
+): string | null => {
   const leader = leaderOf(cluster)
   if (leader === undefined || isCutOff(cluster, leader)) return null
   const rival = entryOf(leader, index)
@@ -81,14 +85,14 @@ const staleEntryHint = (cluster: Cluster, { holder, index, entry }: StaleEntry):
   const conflict = `At index ${index}, ${holder} has ${quoted(entry)}, but the leader ${leader.id} has ${quoted(rival)}.`
   return crosses(cluster.partition, { source: leader.id, dest: holder })
     ? `${conflict} Press Heal to see which entry survives.`
-    : `${conflict} The leader’s entry wins when it reaches ${holder}.`
+    : `${conflict} The leader’s entry wins when it reaches ${holder}.${toWait}`
 }
 
-const cutOffHint = (leader: Server): string => {
+const cutOffHint = (leader: Server, toWait: string): string => {
   const waiting = waitingEntryOf(leader)
   return waiting === undefined
     ? `${leader.id} is cut off from the majority, but still acts as a leader. Send it a command.`
-    : `${leader.id} cannot commit ${quoted(waiting)} without a majority. Only the other side can elect a new leader.`
+    : `${leader.id} cannot commit ${quoted(waiting)} without a majority. Only the other side can elect a new leader.${toWait}`
 }
 
 /** Describes a stale entry that has been overwritten everywhere since the reader's last action. */
@@ -108,12 +112,16 @@ const overwrittenHint = (run: ScenarioRun): string | null => {
     : `${quoted(successor)} has overwritten ${quoted(stale.entry)}. That is safe, because ${quoted(stale.entry)} was never committed.`
 }
 
-/** Returns the hint for the last moment of a run, or null if there is none or the servers have a bug. */
-export const partitionHintOf = (run: ScenarioRun): string | null => {
+/**
+ * Returns the hint for the last moment of a run, or null if there is none or the servers have a bug.
+ * On a paused cluster, a hint that waits for the servers also says how to let them run.
+ */
+export const partitionHintOf = (run: ScenarioRun, isPlaying: boolean): string | null => {
+  const toWait = isPlaying ? '' : ' Press ▶ to let that happen.'
   const { cluster } = lastOf(run)
   if (cluster.disabledRule !== null || run.some(isActionMoment)) return null
   const stale = staleEntryOf(cluster)
-  if (stale !== undefined) return staleEntryHint(cluster, stale)
+  if (stale !== undefined) return staleEntryHint(cluster, stale, toWait)
   const cutOff = cutOffLeaderOf(cluster)
-  return cutOff === undefined ? overwrittenHint(run) : cutOffHint(cutOff)
+  return cutOff === undefined ? overwrittenHint(run) : cutOffHint(cutOff, toWait)
 }

@@ -29,3 +29,14 @@ export const SCENARIO_MENU: Readonly<Record<string, Readonly<Record<string, stri
     'break/CommitsEarlierTerm': 'Committing an entry from an old term',
   },
 }
+
+/** The address of a healthy cluster that can change its membership and take snapshots. */
+export const EXTENDED_CLUSTER = [
+  'cluster s1 s2 s3 joining s4 s5 with JointConsensus, Compaction',
+  'quietly timeout s1',
+  'quietly deliver',
+  'quietly client s1 x',
+  'quietly deliver',
+  'quietly heartbeat s1',
+  'quietly deliver',
+].join(';')

@@ -1,7 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { submissionsOf } from '../../../docs/site/playground/Client.ts'
-import { linkOf, type OpenedLink, openLink } from '../../../docs/site/playground/Link.ts'
+import { linkOf, openLink } from '../../../docs/site/playground/Link.ts'
 import {
   momentIndexOf,
   momentOf,
@@ -11,20 +10,7 @@ import {
 } from '../../../docs/site/playground/Player.ts'
 import { healthyCluster, newTour, performNextTask } from '../../../docs/site/playground/Tour.ts'
 import { encodeValue } from '../../../docs/site/scenario/Command.ts'
-import { after, playFor } from './playerFor.ts'
-
-const load = (name: string): Promise<string | undefined> => {
-  const file = name.startsWith('break/')
-    ? `docs/site/counterexamples/${name.slice('break/'.length)}.ndjson`
-    : `traces/scenarios/${name}.scenario`
-  return Promise.resolve(existsSync(file) ? readFileSync(file, 'utf8') : undefined)
-}
-
-const open = async (fragment: string): Promise<OpenedLink> => {
-  const opened = await openLink(fragment, load)
-  if (opened._tag === 'Left') throw new Error(opened.left)
-  return opened.right
-}
+import { after, load, open, playFor } from './playerFor.ts'
 
 const linkTo = (player: Player): string => linkOf({ player, tour: null, action: null, source: '' })
 

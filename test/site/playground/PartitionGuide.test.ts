@@ -6,7 +6,7 @@ import { playerFor } from './playerFor.ts'
 const runAfter = (...commands: readonly string[]) =>
   playerFor(['cluster s1 s2 s3 s4 s5; timeout s1; deliver', ...commands].join('\n')).run
 
-const hintAfter = (...commands: readonly string[]) => partitionHintOf(runAfter(...commands))
+const hintAfter = (...commands: readonly string[]) => partitionHintOf(runAfter(...commands), true)
 
 const SPLIT = 'partition s1 s2'
 const WRITE_X = 'client s1 x; deliver'
@@ -24,6 +24,16 @@ test('the hints lead from a partition to an overwritten entry', (t) => {
     hintAfter(SPLIT, WRITE_X, ELECT, WRITE_Y, 'heal', HEARTBEAT) ?? '',
     /^“y” has overwritten “x”/,
   )
+})
+
+test('on a paused cluster, a hint that waits for the servers says to press ▶', (t) => {
+  const asksToPlay = (...commands: readonly string[]) =>
+    [false, true].map((isPlaying) =>
+      partitionHintOf(runAfter(...commands), isPlaying)?.includes('Press ▶'),
+    )
+  t.deepEqual(asksToPlay('partition s1', 'client s1 x'), [true, false])
+  t.deepEqual(asksToPlay(SPLIT, WRITE_X, ELECT, WRITE_Y, 'heal'), [true, false])
+  t.deepEqual(asksToPlay(SPLIT), [false, false])
 })
 
 test('after an early heal, the hint says that overwriting takes another command', (t) => {

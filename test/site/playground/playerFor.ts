@@ -1,4 +1,6 @@
+import { existsSync, readFileSync } from 'node:fs'
 import { runOf } from '../../../docs/site/playground/Address.ts'
+import { type OpenedLink, openLink } from '../../../docs/site/playground/Link.ts'
 import {
   advance,
   executeCommands,
@@ -26,3 +28,17 @@ export const after = (player: Player, ...commands: readonly string[]): Player =>
 /** Advances playback in frames of 100 ms. */
 export const playFor = (player: Player, ms: number): Player =>
   ms <= 0 ? player : playFor(advance(player, 100), ms - 100)
+
+export const load = (name: string): Promise<string | undefined> => {
+  const file = name.startsWith('break/')
+    ? `docs/site/counterexamples/${name.slice('break/'.length)}.ndjson`
+    : `traces/scenarios/${name}.scenario`
+  return Promise.resolve(existsSync(file) ? readFileSync(file, 'utf8') : undefined)
+}
+
+/** Opens a link's fragment. Rejects if it is damaged. */
+export const open = async (fragment: string): Promise<OpenedLink> => {
+  const opened = await openLink(fragment, load)
+  if (opened._tag === 'Left') throw new Error(opened.left)
+  return opened.right
+}

@@ -1,5 +1,5 @@
-/** The client: a form that submits a command to a server, and the results of recent commands. */
-import { h, type VNode } from 'vue'
+/** The client: a form that submits a command to a server, and the results, newest first. */
+import { h, nextTick, type VNode } from 'vue'
 import type { Cluster } from '../../scenario/Cluster.ts'
 import { encodeValue } from '../../scenario/Command.ts'
 import { type ClientSubmission, submissionsOf, unusedCommand } from '../Client.ts'
@@ -9,14 +9,12 @@ import { momentOf, playedRunOf } from '../Player.ts'
 import { type Controls, errorIn } from './useControls.ts'
 import { wordForm } from './wordForm.ts'
 
-const MAX_RESULTS = 4
-
 const ICONS = { waiting: '…', committed: '✓', failed: '✕', unknown: '?' } as const
 
 const result = ({ value, server, status, text }: ClientSubmission, key: number): VNode =>
   h('li', { key, class: `is-${status}` }, [
     h('i', { 'aria-hidden': 'true' }, ICONS[status]),
-    h('span', { title: value }, [h('b', value), ` to ${server}`]),
+    h('span', [h('b', value), ` to ${server}`]),
     h('span', text),
   ])
 
@@ -27,6 +25,11 @@ const defaultRecipient = (cluster: Cluster): readonly [id: string, label: string
     return [leader.id, `to ${leader === leaderOf(cluster) ? 'leader' : 'old leader'} ${leader.id}`]
   const id = runningServers(cluster)[0]?.id ?? cluster.constants.servers[0] ?? ''
   return [id, 'to any server']
+}
+
+/** Scrolls to the error or the result of the latest command, which is below the form. */
+const revealResult = (): void => {
+  document.querySelector('.client :is(.error, li)')?.scrollIntoView({ block: 'nearest' })
 }
 
 export const clientPanel = ({ current, executeAndRun }: Controls): VNode => {
@@ -42,6 +45,7 @@ export const clientPanel = ({ current, executeAndRun }: Controls): VNode => {
   ])
   const submit = (word: string, fields: FormData): boolean => {
     const server = servers.find((id) => id === fields.get('server')) ?? defaultServer
+    void nextTick(revealResult)
     return executeAndRun(`client ${server} ${encodeValue(word)}`)
   }
   const error = errorIn('client', current.value)
@@ -52,7 +56,7 @@ export const clientPanel = ({ current, executeAndRun }: Controls): VNode => {
     h('div', { 'aria-live': 'polite' }, [
       submissions.length === 0
         ? h('p', { class: 'hint' }, 'Send a command to see the response.')
-        : h('ul', submissions.map(result).slice(-MAX_RESULTS)),
+        : h('ul', submissions.map(result).toReversed()),
     ]),
   ])
 }

@@ -58,7 +58,9 @@ const logView = (
   rows: readonly Index[],
 ): VNode => {
   const style = { gridRow: `span ${rows.indexOf(entriesBefore) + 1}` }
-  return h('ol', { class: 'log', 'aria-label': `log of ${id}` }, [
+  // A log that has the focus shows its entries in full.
+  const tabindex = log.length > 0 ? 0 : undefined
+  return h('ol', { class: 'log', 'aria-label': `log of ${id}`, tabindex }, [
     entriesBefore > 0 && h('li', { class: 'box snapshot', style }, showRange(1, entriesBefore)),
     ...log.map(box),
   ])
@@ -91,7 +93,8 @@ const server = <Handle>(
   const { role, roleLabel, votes, term, timeLeft } = serverFrame
   const inTerm = `term ${term ?? '?'}`
   const isCutOff = frame.partition.includes(id)
-  return h('div', { class: 'server', key: id }, [
+  const style = { '--place': [...frame.servers.keys()].indexOf(id) }
+  return h('div', { class: 'server', key: id, style }, [
     h('div', { class: 'head' }, [
       h(
         'button',

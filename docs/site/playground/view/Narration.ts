@@ -43,7 +43,7 @@ const captionOf = (state: PlaygroundState): readonly VNode[] => {
   if (problem !== null) return [h('p', { class: 'error', role: 'alert' }, problem)]
   const passage = displayedPassageOf(player)
   if (passage !== null) return passageParagraphs(passage)
-  const guidance = partitionHintOf(playedRunOf(player))
+  const guidance = partitionHintOf(playedRunOf(player), player.isPlaying)
   if (guidance !== null) return [h('p', { class: 'guidance', role: 'status' }, guidance)]
   return [h('p', player.isPlaying ? TARGET_HINT : HINT)]
 }

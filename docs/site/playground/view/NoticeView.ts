@@ -1,6 +1,7 @@
 /** The message at the top of the playground, such as the one for a damaged link. */
 import { h, type VNode } from 'vue'
-import type { Notice } from '../Notice.ts'
+import { bugNoticeOf, type Notice } from '../Notice.ts'
+import { playedRunOf } from '../Player.ts'
 import { button } from './Tools.ts'
 import type { PlaygroundModel } from './usePlayground.ts'
 
@@ -18,6 +19,7 @@ const render = ({ title, detail, offer }: Notice, { follow }: PlaygroundModel): 
   ])
 
 export const noticeView = (model: PlaygroundModel): VNode | null => {
-  const { notice } = model.state.value
-  return notice && render(notice, model)
+  const { notice, player } = model.state.value
+  const shown = notice ?? bugNoticeOf(playedRunOf(player))
+  return shown && render(shown, model)
 }

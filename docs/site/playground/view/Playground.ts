@@ -8,12 +8,12 @@ import { clientPanel } from './ClientPanel.ts'
 import { renderFrame } from './Cluster.ts'
 import { legend } from './Legend.ts'
 import { tourHeader, tourFooter } from './TourView.ts'
-import { propertyList } from './PropertyList.ts'
+import { propertyList, violationLine } from './PropertyList.ts'
 import { noticeView } from './NoticeView.ts'
 import { menu } from './Menu.ts'
 import { commentPanel, narrationPanel } from './Narration.ts'
 import { timeBar } from './TimeBar.ts'
-import { footer, ruleControl, toolbar } from './Tools.ts'
+import { footer, optionsHint, ruleControl, runControls, toolbar } from './Tools.ts'
 import { focusContainer, useFocusRecovery } from './useFocusRecovery.ts'
 import { type PlaygroundModel, usePlayground } from './usePlayground.ts'
 import './playground.css'
@@ -50,9 +50,9 @@ const cluster = (model: PlaygroundModel): VNode => {
 const tourPage = (tour: Tour, model: PlaygroundModel): readonly VNode[] => [
   tourHeader(tour, model),
   cluster(model),
-  legend({ hasGlobalView: true, hasViolation: momentOf(tour.player).violated.length > 0 }),
   timeBar(tour.player, true, model.setPlayer),
   propertyList(tour.player),
+  legend({ hasGlobalView: true, hasViolation: momentOf(tour.player).violated.length > 0 }),
   tourFooter(tour, model),
 ]
 
@@ -62,9 +62,11 @@ const freePlayPage = (model: PlaygroundModel): readonly VNode[] => {
     h('header', { class: 'title' }, [h('h1', 'Playground'), toolbar(model)]),
     h('div', { class: 'workspace' }, [
       h('div', { class: 'stage' }, [
+        violationLine(player),
         commentPanel(model.state.value),
-        timeBar(player, false, model.setPlayer),
+        runControls(model),
         cluster(model),
+        optionsHint(model),
         legend({
           hasGlobalView: true,
           hasViolation: momentOf(player).violated.length > 0,

@@ -4,15 +4,26 @@ import { PROPERTIES } from '../../scenario/Figure3.ts'
 import { isActionMoment } from '../Counterexample.ts'
 import { momentOf, type Player } from '../Player.ts'
 
-export const propertyList = (player: Player): VNode => {
+const violatedIn = (player: Player): readonly string[] => {
   const moment = momentOf(player)
-  const others =
-    isActionMoment(moment) && moment.otherViolation !== undefined ? [moment.otherViolation] : []
-  const violated = [...moment.violated, ...others]
+  return isActionMoment(moment) && moment.otherViolation !== undefined
+    ? [...moment.violated, moment.otherViolation]
+    : moment.violated
+}
+
+/** Names the violated properties in a caption, because the list may be out of view. */
+export const violationLine = (player: Player): VNode | false => {
+  const violated = violatedIn(player)
+  const props = { class: 'violation error', role: 'status' }
+  return violated.length > 0 && h('p', props, `Violated: ${violated.join(', ')}.`)
+}
+
+export const propertyList = (player: Player): VNode => {
+  const violated = violatedIn(player)
   return h(
     'ul',
     { class: 'properties', 'aria-label': 'Raft’s safety properties' },
-    [...PROPERTIES, ...others].map((property) => {
+    [...new Set([...PROPERTIES, ...violated])].map((property) => {
       const isViolated = violated.includes(property)
       return h('li', { class: { violated: isViolated } }, [
         h('i', { 'aria-hidden': 'true' }, isViolated ? '✕' : '✓'),

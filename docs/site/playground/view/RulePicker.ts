@@ -5,29 +5,21 @@ import {
   type StrikableRuleName,
   strikableRules,
 } from '../../scenario/StrikableRule.ts'
+import { picker } from './picker.ts'
 
-/**
- * Renders a drop-down list of the rules, and a button that calls `disable` with the chosen rule. An
- * arrow key changes the choice, so choosing alone must not disable a rule.
- */
-export const rulePicker = (prompt: string, disable: (name: StrikableRuleName) => void): VNode => {
-  const onSubmit = (event: Event): void => {
-    event.preventDefault()
-    const form = event.target as HTMLFormElement
-    const rule = new FormData(form).get('rule')
-    form.reset()
-    if (typeof rule === 'string' && isStrikableRuleName(rule)) disable(rule)
-  }
-  return h('form', { class: 'rule-picker', onSubmit }, [
-    h('select', { name: 'rule', required: true, 'aria-label': prompt }, [
-      h('option', { value: '' }, 'Safety rule…'),
-      ...Object.entries(strikableRules).map(([name, { prefix, condition }]) =>
-        h('option', { value: name }, `${prefix} ${condition}`),
-      ),
-    ]),
-    h('button', { class: 'secondary' }, 'Disable'),
-  ])
-}
+/** Renders a drop-down list of the rules, and a button that calls `disable` with the chosen rule. */
+export const rulePicker = (label: string, disable: (name: StrikableRuleName) => void): VNode =>
+  picker({
+    label,
+    placeholder: 'Safety rule…',
+    options: Object.entries(strikableRules).map(([name, { prefix, condition }]) =>
+      h('option', { value: name }, `${prefix} ${condition}`),
+    ),
+    buttonLabel: 'Disable',
+    choose: (rule) => {
+      if (isStrikableRuleName(rule)) disable(rule)
+    },
+  })
 
 /**
  * Renders a rule as a sentence. Its condition is struck through if disabled, or else underlined.

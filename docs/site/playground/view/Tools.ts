@@ -2,42 +2,63 @@
 import { h, type VNode } from 'vue'
 import { minorityPartition } from '../MenuItem.ts'
 import { momentOf } from '../Player.ts'
-import { SCENARIO_MENU } from '../ScenarioMenu.ts'
+import { EXTENDED_CLUSTER, SCENARIO_MENU } from '../ScenarioMenu.ts'
 import { pageUrl } from './pageUrl.ts'
+import { picker } from './picker.ts'
 import { ruleSentence, rulePicker } from './RulePicker.ts'
+import { timeBar } from './TimeBar.ts'
 import type { PlaygroundModel } from './usePlayground.ts'
-
-const scenarioPicker = ({ state, follow }: PlaygroundModel): VNode => {
-  const { source } = state.value
-  const onChange = ({ target }: Event): void => {
-    follow(`#${(target as HTMLSelectElement).value}`)
-  }
-  const isListed = Object.values(SCENARIO_MENU).some((titles) => source in titles)
-  return h('select', { 'aria-label': 'Scenarios', value: isListed ? source : '', onChange }, [
-    h('option', { value: '', disabled: true }, 'Scenarios…'),
-    ...Object.entries(SCENARIO_MENU).map(([label, titles]) =>
-      h(
-        'optgroup',
-        { label },
-        Object.entries(titles).map(([value, title]) => h('option', { value }, title)),
-      ),
-    ),
-  ])
-}
 
 export const button = (text: string, onClick: () => void): VNode =>
   h('button', { class: 'secondary', onClick }, text)
 
-export const toolbar = (model: PlaygroundModel): VNode => {
-  const { state, executeAndRun, reset } = model
-  const { cluster } = momentOf(state.value.player)
+const scenarioPicker = ({ state, follow }: PlaygroundModel): VNode => {
+  const option = ([value, title]: readonly [string, string]): VNode =>
+    h('option', { value, selected: value === state.value.source }, title)
+  return picker({
+    label: 'Scenarios',
+    placeholder: 'Scenarios…',
+    options: Object.entries(SCENARIO_MENU).map(([label, titles]) =>
+      h('optgroup', { label }, Object.entries(titles).map(option)),
+    ),
+    buttonLabel: 'Open',
+    choose: (name) => {
+      follow(`#${name}`)
+    },
+  })
+}
+
+export const toolbar = (model: PlaygroundModel): VNode =>
+  h('div', { class: 'toolbar' }, [scenarioPicker(model), button('Reset', model.reset)])
+
+/** Renders the playback controls and the button that partitions or heals the network. */
+export const runControls = ({ state, setPlayer, executeAndRun }: PlaygroundModel): VNode => {
+  const { player } = state.value
+  const { cluster } = momentOf(player)
   const isPartitioned = cluster.partition.length > 0
-  return h('div', { class: 'toolbar' }, [
-    scenarioPicker(model),
+  return h('div', { class: 'run-controls' }, [
+    timeBar(player, false, setPlayer),
     button(isPartitioned ? 'Heal' : 'Partition', () => {
       executeAndRun(isPartitioned ? 'heal' : minorityPartition(cluster))
     }),
-    button('Reset', reset),
+  ])
+}
+
+/** Says how to change the membership and take a snapshot, which basic Raft cannot do. */
+export const optionsHint = ({ state, follow }: PlaygroundModel): VNode => {
+  const { options } = momentOf(state.value.player).cluster.constants
+  if (options.Compaction && (options.JointConsensus || options.SingleServerChanges))
+    return h(
+      'p',
+      { class: 'hint options' },
+      'Click a server to change the membership or take a snapshot. Reset returns to basic Raft, which has neither.',
+    )
+  const onClick = (): void => {
+    follow(`#${encodeURI(EXTENDED_CLUSTER)}`)
+  }
+  return h('p', { class: 'hint options' }, [
+    'Membership changes and snapshots are options. ',
+    h('button', { onClick }, 'Open a cluster that has both'),
   ])
 }
 

@@ -1,8 +1,15 @@
 /** The playground page's state and handlers, including the guided tour and URL synchronization. */
 import { type ComputedRef, computed, nextTick, shallowRef, watch } from 'vue'
 import { firstView, type LinkedView, linkOf, type OpenedLink, openLink } from '../Link.ts'
-import { damagedLink, leftTour, missedStep, NOT_LOADED, type Notice } from '../Notice.ts'
-import { hasLaterSteps, momentIndexOf, pause, seek } from '../Player.ts'
+import {
+  commandNoticeOf,
+  damagedLink,
+  leftTour,
+  missedStep,
+  NOT_LOADED,
+  type Notice,
+} from '../Notice.ts'
+import { hasLaterSteps, momentIndexOf, pause, type Player, seek } from '../Player.ts'
 import { healthyCluster, performByCommand, performNextTask, type Tour } from '../Tour.ts'
 import { loadScenario } from './Scenarios.ts'
 import { useAddress } from './useAddress.ts'
@@ -52,19 +59,20 @@ const usePageStore = (onExecuted: (before: PlaygroundState) => void): PageStore 
   const page = shallowRef<PageState>({ ...firstView(), notice: null, hasRun, isRecording: false })
   const controls = useControls(page.value.player, {
     onExecuted: (player) => {
-      onExecuted({ ...state.value, player })
+      onExecuted(stateWith(player))
     },
   })
-  const state = computed((): PlaygroundState => {
-    const { player } = controls.current.value
+  const stateWith = (player: Player): PlaygroundState => {
     const { tour, source, player: loaded } = page.value
     return {
       ...page.value,
       ...controls.current.value,
+      player,
       tour: tour && { ...tour, player },
       source: player.run === loaded.run ? source : '',
     }
-  })
+  }
+  const state = computed(() => stateWith(controls.current.value.player))
   const update = (changes: Partial<PageState>): void => {
     page.value = { ...page.value, ...changes }
   }
@@ -106,7 +114,9 @@ export const usePlayground = (): PlaygroundModel => {
   const store = usePageStore((before) => {
     const { tour, player } = before
     const notice =
-      tour && leftTour(linkOf({ ...before, player: seek(player, player.run.length - 1) }))
+      tour === null
+        ? commandNoticeOf(player, state.value.player, linkOf(before))
+        : leftTour(linkOf({ ...before, player: seek(player, player.run.length - 1) }))
     store.update({ tour: null, notice })
     record(tour !== null || hasLaterSteps(player) ? address.push : address.replace)
   })

@@ -2,6 +2,14 @@ import { h, type VNode } from 'vue'
 
 const MAX_LENGTH = 40
 
+/** Makes the form reject a long command. `maxlength` would cut off pasted text without a message. */
+const checkLength = ({ target }: Event): void => {
+  const input = target as HTMLInputElement
+  const { length } = Array.from(input.value)
+  const message = `A command can have at most ${MAX_LENGTH} characters. This one has ${length}.`
+  input.setCustomValidity(length > MAX_LENGTH ? message : '')
+}
+
 /**
  * Renders a form that asks for a client command. Submits the text as typed, or `fallback` if the
  * input is blank. Clears the input if `write` returns true.
@@ -23,9 +31,7 @@ export const wordForm = (
     h('input', {
       name: 'word',
       placeholder: fallback,
-      // `maxlength` would cut off pasted text without a message.
-      pattern: `.{0,${MAX_LENGTH}}`,
-      title: `A command of up to ${MAX_LENGTH} characters`,
+      onInput: checkLength,
       autocomplete: 'off',
       autocapitalize: 'off',
       spellcheck: false,
