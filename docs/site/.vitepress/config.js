@@ -47,6 +47,17 @@ const unbundledTheme = {
   },
 }
 
+/** Gives the pages the ES modules of fp-ts, whose unused functions the bundler can drop. Node needs its CommonJS. */
+const smallFpTs = {
+  name: 'small-fp-ts',
+  apply: 'build',
+  enforce: 'pre',
+  resolveId(id, importer, { ssr }) {
+    const isReplaced = !ssr && id.startsWith('fp-ts/lib/')
+    return isReplaced ? this.resolve(id.replace('/lib/', '/es6/'), importer) : null
+  },
+}
+
 /** An empty icon stops browsers from requesting /favicon.ico, which does not exist. */
 const ICON = { rel: 'icon', href: 'data:,' }
 
@@ -72,7 +83,7 @@ export default defineConfig({
   transformPageData: ({ relativePath }) => ({ frontmatter: FRONTMATTER[relativePath] ?? {} }),
   vite: {
     worker: { format: 'es', plugins: () => [specializedRaft()] },
-    plugins: [earlyIcon, importedJson, longQueries, unbundledTheme, specializedRaft()],
+    plugins: [earlyIcon, importedJson, longQueries, smallFpTs, unbundledTheme, specializedRaft()],
     // Find the components' dependencies at startup. A later discovery would reload the page.
     optimizeDeps: { entries: ['site/{dropATrace,playground,symbols,timing,worker}/**/*.ts'] },
     // The search index and the specification are large chunks, but both load only on demand.
