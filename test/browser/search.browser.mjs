@@ -31,6 +31,8 @@ test('nine out of ten common questions find their page in the first three result
   }
   t.log(`${missed.length} of ${QUERIES.length} queries missed`, ...missed)
   t.true(missed.length <= QUERIES.length / 10)
+  for (const query of ['how to back up a cluster', 'backup', 'restore from a backup'])
+    t.is((await topPages(page, query))[0], 'embed/operations', query)
   t.deepEqual(errors, [])
 })
 
