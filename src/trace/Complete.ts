@@ -36,7 +36,8 @@ const effectOf = (
   before: AppliedState,
   after: AppliedState,
 ): readonly AppliedEntry[] => {
-  if (reply === null || reply._tag === 'Registered') return []
+  // The line must stay valid if a faulty rule applies the index 0.
+  if (reply === null || reply._tag === 'Registered' || index < 1) return []
   const response = reply._tag === 'Executed' && { response: abridged(reply.response) }
   const latestIn = ({ sessions }: AppliedState, id: number) =>
     sessions.find(({ clientId }) => clientId === id)?.sequenceNum
