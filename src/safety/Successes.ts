@@ -50,6 +50,11 @@ const confirm = (context: ResultContext, success: ReportedSuccess): boolean => {
   if (own !== undefined) own.succeeded++
   else if (waiting.length > 0 || !all.some(({ entries }) => isCommitted(entries[0]))) return false
   if (!success.isCounted) monitor.findings.counts[SUCCESS_RULE].held++
+  // A later read must reflect the command, even on a leader that has committed it but not applied it yet.
+  const { server, at } = success
+  const index = Math.min(...all.map(({ entries }) => entries[0].index))
+  if (index > (server.clientVisible?.index ?? 0) && !findUnknownEntries(context, success))
+    server.clientVisible = { index, at }
   return true
 }
 

@@ -234,6 +234,14 @@ test('a read may have any value from its beginning through lastApplied, and no o
   )
 })
 
+test('a read must reflect a command that has succeeded, even if its leader has not applied it', (t) => {
+  const { state, ...step } = apply(1, 'a')
+  const committed = { ...step, state: { ...state, lastApplied: 0 } }
+  const freshness = statusOf('ReadFreshness')
+  t.is(freshness([committed, BEGIN, serve('x', null)]), 'checked')
+  t.is(freshness([committed, succeed('a', 1), BEGIN, serve('x', null)]), 'violated')
+})
+
 test('a key that no entry has written is null', (t) => {
   t.is(reads([set(1, 'x'), BEGIN, serve('y', null)]), 'checked')
   t.is(reads([set(1, 'x'), BEGIN, serve('y', 0)]), 'violated')

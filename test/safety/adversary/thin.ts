@@ -69,8 +69,11 @@ const separateResults = (dice: Dice, lines: readonly TraceLine[]): readonly Trac
   lines.flatMap(({ results, applied, ...step }) => {
     if ((results ?? applied) === undefined) return [step]
     const own = { server: step.server, ...(results && { results }), ...(applied && { applied }) }
-    // A result cannot precede the request that it responds to.
-    return step.action !== 'ClientRequest' && dice.chance(0.5) ? [own, step] : [step, own]
+    if (step.action !== 'ClientRequest') return dice.chance(0.5) ? [own, step] : [step, own]
+    // A result cannot precede the request that it responds to, and an arrival cannot follow it.
+    const { arrived, ...outcomes } = results ?? {}
+    if (arrived === undefined) return [step, own]
+    return [{ server: step.server, results: { arrived } }, step, { ...own, results: outcomes }]
   })
 
 /** Splits a trace into a log per server, optionally cuts each log, and interleaves the logs. */
