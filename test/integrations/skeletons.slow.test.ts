@@ -10,7 +10,7 @@ type Language = keyof typeof skeletons
 const nodeStub = {
   'FILLED_IN = false': 'FILLED_IN = true',
   "stub('timeout')":
-    "{ console.log('log'); _host.startTimer('election'); if (_host.mayWrite()) _host.send({ dest: 's2' }); _host.reportResult('x', true); _host.reportResult('y', false) }",
+    "{ console.log('log'); _host.startTimer('election'); if (_host.mayWrite()) _host.send({ dest: 's2' }); _host.reportResult('x', true); _host.reportResult('y', false); _host.reportValue('z', null); _host.reportUnknown('u') }",
   "stub('restart')": '{}',
   "stub('state')": '({ currentTerm: _host.term })',
   "stub('clientRequest')": `
@@ -28,7 +28,7 @@ const nodeStub = {
 
 /**
  * The replacements that fill in a skeleton with a stub. On a timeout, the stub logs, starts its election
- * timer, writes, sends a message and reports two results. It accepts AddServer, throws on TakeSnapshot, and leaves the
+ * timer, writes, sends a message and reports four results. It accepts AddServer, throws on TakeSnapshot, and leaves the
  * heartbeat unfilled. It rejects each command, after the effect that the command names.
  */
 const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
@@ -37,7 +37,7 @@ const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
     'adapter_stub("server_create")': 'return calloc(1, sizeof(struct server))',
     'adapter_stub("server_destroy")': 'free(s)',
     'adapter_stub("server_timeout")':
-      'puts("log"); start_timer(1, ELECTION_TIMER); if (adapter_may_write()) adapter_send("TimeoutNowRequest", 1, 2, 3); adapter_report_result("x", true); adapter_report_result("y", false)',
+      'puts("log"); start_timer(1, ELECTION_TIMER); if (adapter_may_write()) adapter_send("TimeoutNowRequest", 1, 2, 3); adapter_report_result("x", true); adapter_report_result("y", false); adapter_report_value("z", NULL); adapter_report_unknown("u")',
     'adapter_stub("server_restart")': '',
     'adapter_stub("server_state")': 'if (s->id) rjson_add_int(state, "currentTerm", 1)',
     'adapter_stub("server_client_request")': `
@@ -56,7 +56,7 @@ const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
     'server struct{}': 'server struct{ *host; changed bool }',
     'stub("newServer")': 'return &server{host: h}',
     'stub("timeout")':
-      'fmt.Println("log"); s.StartTimer("election"); if s.MayWrite() { s.Send(object{"dest": "s2"}) }; s.ReportResult("x", true); s.ReportResult("y", false)',
+      'fmt.Println("log"); s.StartTimer("election"); if s.MayWrite() { s.Send(object{"dest": "s2"}) }; s.ReportResult("x", true); s.ReportResult("y", false); s.ReportValue("z", nil); s.ReportUnknown("u")',
     'stub("restart")': '',
     'stub("state")': 'if s.changed { return object{"currentTerm": 1} }',
     'stub("clientRequest")': `
@@ -74,7 +74,7 @@ const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
     'FILLED_IN = false': 'FILLED_IN = true',
     'throw stub("Server");': 'this.host = host; } Host host; boolean changed; {',
     'throw stub("timeout")':
-      'System.out.println("log"); host.startTimer("election"); if (host.mayWrite()) host.send(Map.of("dest", "s2")); host.reportResult("x", true); host.reportResult("y", false)',
+      'System.out.println("log"); host.startTimer("election"); if (host.mayWrite()) host.send(Map.of("dest", "s2")); host.reportResult("x", true); host.reportResult("y", false); host.reportValue("z", null); host.reportUnknown("u")',
     'throw stub("restart")': '',
     'throw stub("state")': 'return changed ? Map.of("currentTerm", 1) : Map.of()',
     'throw stub("clientRequest")': `
@@ -92,7 +92,7 @@ const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
     'FILLED_IN = False': 'FILLED_IN = True',
     'stub("__init__")': 'self.host, self.variables = host, {}',
     'stub("timeout")':
-      'print("log"); self.host.start_timer("election"); self.host.may_write() and self.host.send({"dest": "s2"}); self.host.report_result("x", True); self.host.report_result("y", False)',
+      'print("log"); self.host.start_timer("election"); self.host.may_write() and self.host.send({"dest": "s2"}); self.host.report_result("x", True); self.host.report_result("y", False); self.host.report_value("z", None); self.host.report_unknown("u")',
     'stub("restart")': 'pass',
     'stub("state")': 'self.variables',
     'return stub("client_request")': `
@@ -111,7 +111,7 @@ const stubs: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
     'struct Server {}': 'struct Server(Host, Value);',
     'stub("new")': 'Server(_host, json!({}))',
     'stub("timeout")':
-      'self.0.start_timer("election"); if self.0.may_write() { self.0.send(json!({"dest": "s2"})) } self.0.report_result("x", true); self.0.report_result("y", false)',
+      'self.0.start_timer("election"); if self.0.may_write() { self.0.send(json!({"dest": "s2"})) } self.0.report_result("x", true); self.0.report_result("y", false); self.0.report_value("z", None); self.0.report_unknown("u")',
     'stub("restart")': '',
     'stub("state")': 'self.1.clone()',
     'stub("client_request")': `
@@ -184,7 +184,7 @@ const READY = {
   can: ['crash'],
 }
 
-const RESULTS = { succeeded: ['x'], failed: ['y'] }
+const RESULTS = { succeeded: ['x', { command: 'z', value: null }], failed: ['y'], unknown: ['u'] }
 
 /** Returns the response to a timeout, without its results. In C, every message has the four common fields. */
 const stepIn = (language: Language) => ({

@@ -68,7 +68,7 @@ static void server_heartbeat(struct server *s) {
 
 // Submits a command without waiting for it to commit. Returns false if it is rejected. The string
 // is freed after the step, so use adapter_copy if your Raft does not copy it. If your Raft later
-// tells the client the outcome, pass that to adapter_report_result.
+// tells the client the outcome, call one of the adapter_report functions.
 static bool server_client_request(struct server *s, const char *command) {
   (void)s, (void)command;
   adapter_stub("server_client_request"); // STUB

@@ -290,18 +290,36 @@ rjson *adapter_send(const char *type, long long source, long long dest, long lon
   return message;
 }
 
-void adapter_report_result(const char *command, bool succeeded) {
+// Adds a command to the results under `outcome`, along with `*value` unless that pointer is NULL.
+static void report(const char *outcome, const char *command, const char *const *value) {
   pthread_mutex_lock(&lock);
   last_effect = "reported a result";
-  if (effects_left != 0 && results == NULL) {
-    results = rjson_new();
-    rjson_add_array(results, "succeeded");
-    rjson_add_array(results, "failed");
+  if (effects_left != 0) {
+    if (results == NULL)
+      results = rjson_new();
+    rjson *list = (rjson *)rjson_get(results, outcome);
+    if (list == NULL)
+      list = rjson_add_array(results, outcome);
+    if (value == NULL) {
+      rjson_add_string(list, NULL, command);
+    } else {
+      rjson *result = rjson_add_object(list, NULL);
+      rjson_add_string(result, "command", command);
+      rjson_add_string(result, "value", *value);
+    }
   }
-  if (effects_left != 0)
-    rjson_add_string(succeeded ? results->first : results->last, NULL, command);
   pthread_mutex_unlock(&lock);
 }
+
+void adapter_report_result(const char *command, bool succeeded) {
+  report(succeeded ? "succeeded" : "failed", command, NULL);
+}
+
+void adapter_report_value(const char *command, const char *value) {
+  report("succeeded", command, &value);
+}
+
+void adapter_report_unknown(const char *command) { report("unknown", command, NULL); }
 
 // Adds a copy to the cluster, and sets `*index` to its position.
 static void *keep(const void *data, size_t size, size_t *index) {

@@ -58,9 +58,14 @@ void *adapter_copy(const void *data, size_t size);
 // Any thread may call this function during a step.
 
 // Reports that a client is told that its command is committed, or that the entry which this server
-// appended for it never will be. Do not call it if the outcome is unknown, or if the server rejects
-// the request without appending it.
+// appended for it never will be.
 void adapter_report_result(const char *command, bool succeeded);
+// Reports a success along with the client's value. A command must return the one that was executed
+// before it, or NULL.
+void adapter_report_value(const char *command, const char *value);
+// Reports that a client is told that the outcome is unknown. If your servers answer every client,
+// add "answers" to "can" in start.
+void adapter_report_unknown(const char *command);
 
 // Crashes
 //

@@ -45,7 +45,7 @@ public class Adapter {
 
     /**
      * Submits a command without waiting for it to commit. Returns false if it is rejected. If your
-     * Raft later tells the client the outcome, pass that to the host's reportResult.
+     * Raft later tells the client the outcome, call one of the host's report methods.
      */
     boolean clientRequest(String command) throws Exception {
       throw stub("clientRequest"); // STUB
@@ -133,7 +133,7 @@ public class Adapter {
    */
   static class Host {
     private final List<Map<String, ?>> sent = new ArrayList<>();
-    private final Map<String, List<String>> results = new HashMap<>();
+    private final Map<String, List<Object>> results = new HashMap<>();
     private final Set<String> timers = new TreeSet<>();
     private boolean electionTimerReset;
     /** The number of writes and sends until the server crashes. */
@@ -152,13 +152,33 @@ public class Adapter {
 
     /**
      * Reports that a client is told that its command is committed, or that the entry which this
-     * server appended for it never will be. Do not call it if the outcome is unknown, or if the
-     * server rejects the request without appending it.
+     * server appended for it never will be.
      */
-    synchronized void reportResult(String command, boolean succeeded) {
+    void reportResult(String command, boolean succeeded) {
+      report(succeeded ? "succeeded" : "failed", command);
+    }
+
+    /**
+     * Reports a success along with the client's value. A command must return the one that was
+     * executed before it, or null.
+     */
+    void reportValue(String command, String value) {
+      var result = new HashMap<String, String>(Map.of("command", command));
+      result.put("value", value);
+      report("succeeded", result);
+    }
+
+    /**
+     * Reports that a client is told that the outcome is unknown. If your servers answer every
+     * client, add "answers" to "can" in start.
+     */
+    void reportUnknown(String command) {
+      report("unknown", command);
+    }
+
+    private synchronized void report(String outcome, Object result) {
       lastEffect = "reported a result";
-      var outcome = succeeded ? "succeeded" : "failed";
-      if (effectsLeft > 0) results.computeIfAbsent(outcome, key -> new ArrayList<>()).add(command);
+      if (effectsLeft > 0) results.computeIfAbsent(outcome, key -> new ArrayList<>()).add(result);
     }
 
     /**

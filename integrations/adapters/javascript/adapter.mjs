@@ -47,7 +47,7 @@ const createServer = (_id, _cluster, _host) => {
 
     /**
      * Submits a command without waiting for it to commit. Returns false if it is rejected. If your
-     * Raft later tells the client the outcome, pass that to host.reportResult.
+     * Raft later tells the client the outcome, pass that to one of the host's report functions.
      */
     clientRequest: (_command) => stub('clientRequest'), // STUB
 
@@ -109,12 +109,17 @@ const createServer = (_id, _cluster, _host) => {
 
 const servers = new Map()
 const sent = []
-const results = { succeeded: [], failed: [] }
+let results
 let electionTimerReset = false
 /** The number of writes and sends until the server crashes. */
 let effectsLeft = Infinity
 /** The server's last use of its host in this step, in words. */
 let lastEffect
+
+const report = (outcome, result) => {
+  lastEffect = 'reported a result'
+  if (effectsLeft > 0) results = { ...results, [outcome]: [...(results?.[outcome] ?? []), result] }
+}
 
 const takeEffect = (effect) => {
   lastEffect = effect
@@ -137,13 +142,19 @@ const createHost = (timers) => ({
   },
   /**
    * Reports that a client is told that its command is committed, or that the entry which this
-   * server appended for it never will be. Do not call it if the outcome is unknown, or if the
-   * server rejects the request without appending it.
+   * server appended for it never will be.
    */
-  reportResult: (command, succeeded) => {
-    lastEffect = 'reported a result'
-    if (effectsLeft > 0) results[succeeded ? 'succeeded' : 'failed'].push(command)
-  },
+  reportResult: (command, succeeded) => report(succeeded ? 'succeeded' : 'failed', command),
+  /**
+   * Reports a success along with the client's value. A command must return the one that was
+   * executed before it, or null.
+   */
+  reportValue: (command, value) => report('succeeded', { command, value }),
+  /**
+   * Reports that a client is told that the outcome is unknown. If your servers answer every client,
+   * add "answers" to "can" in start.
+   */
+  reportUnknown: (command) => report('unknown', command),
   /**
    * Returns false if the server has crashed earlier in this step. Call it once before each atomic
    * write, and skip the write if it returns false. The server still runs to the end of the step, so
@@ -245,7 +256,8 @@ const step = async (input) => {
     await server.restart()
   }
   const commands = server.commands()
-  const [succeeded, failed] = [results.succeeded.splice(0), results.failed.splice(0)]
+  const reported = results
+  results = undefined
   return {
     state: server.state(),
     sent: sent.splice(0),
@@ -253,7 +265,7 @@ const step = async (input) => {
     electionTimerReset,
     digest: JSON.stringify(commands),
     executed: commands.at(-1) ?? null,
-    ...(succeeded.length + failed.length > 0 && { results: { succeeded, failed } }),
+    results: reported,
   }
 }
 

@@ -50,7 +50,7 @@ class Server:
 
     def client_request(self, command):
         """Submits a command without waiting for it to commit. Returns False if it is rejected.
-        If your Raft later tells the client the outcome, pass that to host.report_result.
+        If your Raft later tells the client the outcome, pass that to one of the host's report methods.
         """
         return stub("client_request")  # STUB
 
@@ -137,12 +137,21 @@ class Host:
 
     def report_result(self, command, succeeded):
         """Reports that a client is told that its command is committed, or that the entry which this
-        server appended for it never will be. Do not call it if the outcome is unknown, or if the
-        server rejects the request without appending it.
+        server appended for it never will be.
         """
-        self.last_effect = "reported a result"
-        if self.effects_left > 0:
-            self.results.setdefault("succeeded" if succeeded else "failed", []).append(command)
+        self._report("succeeded" if succeeded else "failed", command)
+
+    def report_value(self, command, value):
+        """Reports a success along with the client's value. A command must return the one that was
+        executed before it, or None.
+        """
+        self._report("succeeded", {"command": command, "value": value})
+
+    def report_unknown(self, command):
+        """Reports that a client is told that the outcome is unknown. If your servers answer every
+        client, add "answers" to "can" in start.
+        """
+        self._report("unknown", command)
 
     def may_write(self):
         """Returns False if the server has crashed earlier in this step. Call it once before each
@@ -166,6 +175,11 @@ class Host:
         if name in self.timers:
             self.last_effect = "stopped a timer"
             self.timers.remove(name)
+
+    def _report(self, outcome, result):
+        self.last_effect = "reported a result"
+        if self.effects_left > 0:
+            self.results.setdefault(outcome, []).append(result)
 
     def _take_effect(self, effect):
         self.last_effect = effect

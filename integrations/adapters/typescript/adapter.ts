@@ -47,7 +47,7 @@ const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
 
     /**
      * Submits a command without waiting for it to commit. Returns false if it is rejected. If your
-     * Raft later tells the client the outcome, pass that to host.reportResult.
+     * Raft later tells the client the outcome, pass that to one of the host's report functions.
      */
     clientRequest: (_command) => stub('clientRequest'), // STUB
 
@@ -109,12 +109,17 @@ const createServer = (_id: string, _cluster: Cluster, _host: Host): Server => {
 
 const servers = new Map<string, { server: Server; timers: Set<Timer> }>()
 const sent: Message[] = []
-const results: Record<'succeeded' | 'failed', string[]> = { succeeded: [], failed: [] }
+let results: Record<string, unknown[]> | undefined
 let electionTimerReset = false
 /** The number of writes and sends until the server crashes. */
 let effectsLeft = Infinity
 /** The server's last use of its host in this step, in words. */
 let lastEffect: string | undefined
+
+const report = (outcome: string, result: unknown) => {
+  lastEffect = 'reported a result'
+  if (effectsLeft > 0) results = { ...results, [outcome]: [...(results?.[outcome] ?? []), result] }
+}
 
 const takeEffect = (effect: string): boolean => {
   lastEffect = effect
@@ -137,13 +142,20 @@ const createHost = (timers: Set<Timer>) => ({
   },
   /**
    * Reports that a client is told that its command is committed, or that the entry which this
-   * server appended for it never will be. Do not call it if the outcome is unknown, or if the
-   * server rejects the request without appending it.
+   * server appended for it never will be.
    */
-  reportResult: (command: string, succeeded: boolean) => {
-    lastEffect = 'reported a result'
-    if (effectsLeft > 0) results[succeeded ? 'succeeded' : 'failed'].push(command)
-  },
+  reportResult: (command: string, succeeded: boolean) =>
+    report(succeeded ? 'succeeded' : 'failed', command),
+  /**
+   * Reports a success along with the client's value. A command must return the one that was
+   * executed before it, or null.
+   */
+  reportValue: (command: string, value: string | null) => report('succeeded', { command, value }),
+  /**
+   * Reports that a client is told that the outcome is unknown. If your servers answer every client,
+   * add "answers" to "can" in start.
+   */
+  reportUnknown: (command: string) => report('unknown', command),
   /**
    * Returns false if the server has crashed earlier in this step. Call it once before each atomic
    * write, and skip the write if it returns false. The server still runs to the end of the step, so
@@ -319,7 +331,8 @@ const step = async (input: Input): Promise<object> => {
     await server.restart()
   }
   const commands = server.commands()
-  const [succeeded, failed] = [results.succeeded.splice(0), results.failed.splice(0)]
+  const reported = results
+  results = undefined
   return {
     state: server.state(),
     sent: sent.splice(0),
@@ -327,7 +340,7 @@ const step = async (input: Input): Promise<object> => {
     electionTimerReset,
     digest: JSON.stringify(commands),
     executed: commands.at(-1) ?? null,
-    ...(succeeded.length + failed.length > 0 && { results: { succeeded, failed } }),
+    results: reported,
   }
 }
 

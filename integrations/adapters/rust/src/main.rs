@@ -52,7 +52,7 @@ impl Server {
     }
 
     /// Submits a command without waiting for it to commit. Returns false if it is rejected. If your
-    /// Raft later tells the client the outcome, pass that to the host's `report_result`.
+    /// Raft later tells the client the outcome, call one of the host's `report` methods.
     fn client_request(&mut self, _command: &str) -> bool {
         stub("client_request") // STUB
     }
@@ -129,7 +129,7 @@ pub struct Host(Arc<Mutex<Effects>>);
 #[derive(Default)]
 struct Effects {
     sent: Vec<Value>,
-    results: HashMap<&'static str, Vec<String>>,
+    results: HashMap<&'static str, Vec<Value>>,
     timers: BTreeSet<&'static str>,
     election_timer_reset: bool,
     /// The number of writes and sends until the server crashes, if it crashes in this step.
@@ -148,15 +148,29 @@ impl Host {
     }
 
     /// Reports that a client is told that its command is committed, or that the entry which this
-    /// server appended for it never will be. Do not call it if the outcome is unknown, or if the
-    /// server rejects the request without appending it.
+    /// server appended for it never will be.
     pub fn report_result(&self, command: &str, succeeded: bool) {
+        let outcome = if succeeded { "succeeded" } else { "failed" };
+        self.report(outcome, json!(command));
+    }
+
+    /// Reports a success along with the client's value. A command must return the one that was
+    /// executed before it, if there is one.
+    pub fn report_value(&self, command: &str, value: Option<&str>) {
+        self.report("succeeded", json!({"command": command, "value": value}));
+    }
+
+    /// Reports that a client is told that the outcome is unknown. If your servers answer every
+    /// client, add "answers" to "can" in `start`.
+    pub fn report_unknown(&self, command: &str) {
+        self.report("unknown", json!(command));
+    }
+
+    fn report(&self, outcome: &'static str, result: Value) {
         let mut effects = self.effects();
         effects.last = Some("reported a result");
         if effects.left.unwrap_or(1) > 0 {
-            let outcome = if succeeded { "succeeded" } else { "failed" };
-            let commands = effects.results.entry(outcome).or_default();
-            commands.push(command.to_owned());
+            effects.results.entry(outcome).or_default().push(result);
         }
     }
 
