@@ -17,6 +17,8 @@ BUGS = {
     "CommitsOldTerm": "a leader commits entries from earlier terms by counting replicas (Figure 8)",
     "CutsLog": "a delayed AppendEntries request truncates later entries in a follower's log",
     "FailsOnStepDown": "a deposed leader tells its clients that their commands have failed",
+    "ForgetsClients": "a deposed leader never answers its waiting clients",
+    "SharesResponse": "every client of a batch gets the response to its last command",
 }
 BUG = os.environ.get("RAFT_BUG", "")
 if BUG and BUG not in BUGS:
@@ -38,7 +40,8 @@ class Server:
     def restart(self):
         self.commit_index = 0
         self.last_applied = 0
-        self.waiting = {}  # The commands whose clients wait for a result, by index and term.
+        self.register = None  # The state machine, which holds the last command.
+        self.waiting = {}  # The commands whose clients wait for a result, by index.
         self.become_follower()
         self.reset_election_timer()
 
@@ -68,7 +71,7 @@ class Server:
 
     def client_request(self, command):
         self.log.append({"term": self.current_term, "value": command})
-        self.waiting[len(self.log), self.current_term] = command
+        self.waiting[len(self.log)] = command
         self.advance_commit_index()
         return self.heartbeat()
 
@@ -79,9 +82,7 @@ class Server:
         if m["term"] > self.current_term:
             if self.role == "Leader":
                 self.reset_election_timer()
-            if BUG == "FailsOnStepDown":
-                for position in list(self.waiting):
-                    self.respond(self.waiting.pop(position), "failed")
+                self.dismiss_clients()
             self.current_term = m["term"]
             self.voted_for = None
             self.become_follower()
@@ -186,17 +187,28 @@ class Server:
                 self.apply()
                 return
 
-    # A command has failed only if another entry is committed at its index (§8).
-    def apply(self):
-        self.last_applied = self.commit_index
-        for index, term in list(self.waiting):
-            if index <= self.last_applied:
-                outcome = "succeeded" if self.term_at(index) == term else "failed"
-                self.respond(self.waiting.pop((index, term)), outcome)
+    # Clients (§8). Each command replaces the contents of the register, and returns the old ones.
 
-    def respond(self, command, outcome):
+    def apply(self):
+        for entry in self.log[self.last_applied : self.commit_index]:
+            self.last_applied += 1
+            value, self.register = self.register, entry["value"]
+            if BUG == "SharesResponse":
+                value = self.log[self.commit_index - 2]["value"] if self.commit_index > 1 else None
+            if self.last_applied in self.waiting:
+                command = self.waiting.pop(self.last_applied)
+                self.respond("succeeded", {"command": command, "value": value})
+
+    def dismiss_clients(self):
+        """A deposed leader cannot tell whether its successor will commit the waiting commands."""
+        if BUG != "ForgetsClients":
+            for command in self.waiting.values():
+                self.respond("failed" if BUG == "FailsOnStepDown" else "unknown", command)
+        self.waiting = {}
+
+    def respond(self, outcome, result):
         """Stands in for responding to a client. The adapter reports and clears the results."""
-        self.results.setdefault(outcome, []).append(command)
+        self.results.setdefault(outcome, []).append(result)
 
     def message(self, kind, dest, **fields):
         term = self.current_term
@@ -249,6 +261,7 @@ def main():
             response = {
                 "state": state_of(server),
                 "sent": sent,
+                "executed": server.register,
                 "electionTimerReset": server.timer_was_reset,
             }
             if server.results:
@@ -259,7 +272,7 @@ def main():
             init = request.get("init", {"servers": names, "options": []})
             names = init["servers"]
             cluster = {name: Server(name, names) for name in names}
-            response = {"ready": True, "implementation": {"name": "raft.py"}, "does": DOES}
+            response = {"ready": True, "implementation": {"name": "raft.py"}, "does": DOES, "can": ["answers"]}
             if init["options"]:
                 response = {"refused": f"{init['options'][0]} is not implemented"}
         print(json.dumps(response), flush=True)

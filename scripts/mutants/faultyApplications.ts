@@ -6,12 +6,12 @@ import type { ActionName } from '../../src/raft/Actions.ts'
 import { membersOf } from '../../src/raft/Configuration.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Index, ServerId, Term } from '../../src/raft/Scalars.ts'
-import type { InitRequest } from '../../src/trace/Adapter.ts'
+import type { AdapterCapability, InitRequest } from '../../src/trace/Adapter.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { ObservedArguments } from '../../src/trace/RaftTrace.ts'
-import type { CommandResults } from '../../src/trace/Requests.ts'
+import type { CommandResults, ReadMarks } from '../../src/trace/Requests.ts'
 
-interface ApplicationEvent {
+export interface ApplicationEvent {
   readonly server: ServerId
   readonly action: ActionName
   readonly args?: ObservedArguments
@@ -20,18 +20,27 @@ interface ApplicationEvent {
 }
 
 /** The fields of a response to an event that an application reads or writes. */
-interface ApplicationResponse {
+export interface ApplicationResponse {
   readonly lost?: string
+  readonly refused?: string
   readonly state?: ObservedState
   readonly sent?: readonly Message[]
   readonly executed?: string | null | undefined
   readonly results?: CommandResults
+  readonly reads?: ReadMarks
+  /** The core's response for each entry that it applied. Only an application with capabilities gets these. */
+  readonly replies?: readonly { index: Index; term: Term; value?: unknown }[]
 }
 
-/** Starts an application for a cluster. It responds to each event, and calls `forward` to give it to the core. */
-export type Application = (
-  cluster: InitRequest,
-) => (event: ApplicationEvent, forward: () => ApplicationResponse) => ApplicationResponse
+/** Gives an event to the core. By default, it is the event that the application got. */
+type Forward = (event?: ApplicationEvent) => ApplicationResponse
+
+export interface Application {
+  /** Starts the application for a cluster. Returns the function that responds to each event. */
+  (cluster: InitRequest): (event: ApplicationEvent, forward: Forward) => ApplicationResponse
+  /** The capabilities that it adds to the adapter. */
+  readonly can?: readonly AdapterCapability[]
+}
 
 /** Puts an application, if there is one, in front of a function that maps request lines to response lines. */
 export const withApplication = (
@@ -43,8 +52,10 @@ export const withApplication = (
   let handle = application(cluster)
   return (line) => {
     const { init, event } = JSON.parse(line) as { init?: InitRequest; event?: ApplicationEvent }
+    const forward: Forward = (given = event) =>
+      JSON.parse(respond(JSON.stringify({ event: given }))) as ApplicationResponse
     if (event !== undefined)
-      return JSON.stringify(handle(event, () => JSON.parse(respond(line)) as ApplicationResponse))
+      return JSON.stringify({ ...handle(event, forward), replies: undefined })
     cluster = init ?? cluster
     handle = application(cluster)
     return respond(line)
@@ -145,6 +156,20 @@ const restoringLate: Application = () => {
   }
 }
 
+/** Keeps the last read round of an earlier term, and echoes it when it accepts the winner of its own election. */
+const echoingOldRounds: Application = () => {
+  const latest = new Map<ServerId, { readonly role?: string | undefined; readonly round: number }>()
+  return ({ server, message }, forward) => {
+    const response = forward()
+    const { role, round = 0 } = latest.get(server) ?? {}
+    const isRequest = message?.type === 'AppendEntriesRequest'
+    if (response.state === undefined) return response
+    latest.set(server, { role: response.state.role, round: isRequest ? message.readRound : round })
+    if (!isRequest || role !== 'Candidate') return response
+    return { ...response, sent: (response.sent ?? []).map((m) => ({ ...m, readRound: round })) }
+  }
+}
+
 /** Has no connection to a server that was not a voter at the start. */
 const ignoringNewServers: Application =
   ({ servers, initialVoters = servers }) =>
@@ -185,6 +210,7 @@ export const faultyApplications: Readonly<Record<string, Application>> = {
   NewServerNeverCatchesUp: ignoringNewServers,
   CaughtUpServerNeverAdded: forgettingPromotions,
   NewServerNeverGetsSnapshot: ignoringOutdatedSnapshots,
+  LosingCandidateEchoesOldRound: echoingOldRounds,
   ...Object.fromEntries(
     Object.entries(CLIENT_MISTAKES).map(([bug, mistake]) => [bug, answeringClients(mistake)]),
   ),

@@ -5,12 +5,14 @@ import { type ActionName, actions } from '../raft/Actions.ts'
 import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { namesOf, type ObservedArguments, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
+import { ANY_ROLE_REQUESTS, isFollowerRequest } from './ClientRequests.ts'
 import { isClientRequest, isForbidden } from './ForbiddenRequests.ts'
 import { withHiddenRound } from './QueuedReads.ts'
 import {
   asSent,
   copiesOf,
   distance,
+  handlerOf,
   HEARTBEAT_ACTIONS,
   isHeartbeat,
   isLeader,
@@ -23,7 +25,7 @@ import {
   timerOf,
 } from './Schedule.ts'
 import { sameObserved } from './sameObserved.ts'
-import { newerCopiesOf, wasForbidden } from './Transcript.ts'
+import { forwarderOf, newerCopiesOf, wasForbidden } from './Transcript.ts'
 
 /** The input for a line. A line without an input or a reason is a step that the server takes automatically. */
 export interface LineInput {
@@ -78,8 +80,12 @@ const whyDisabled = (view: ScheduleView, { server, action }: AdapterInput): stri
   const status = `${server} is a ${role === 'PreCandidate' ? 'pre-candidate' : role.toLowerCase()} in term ${currentTerm}`
   if (timer !== undefined && view.latest(server)?.timers?.includes(timer) === false)
     return `${status}, and its ${timer} timer is not pending`
+  if (role !== 'Leader' && ANY_ROLE_REQUESTS.includes(action) && !view.can.has('anyRole'))
+    return `${status}, and the adapter does not list "anyRole" in "can"`
   return `${status}, and the specification does not enable the action in its state`
 }
+
+const LOST_COPY = 'the recorded copy of the message is not available'
 
 /** Returns the reason that a message is delivered in place of the recorded one. */
 const whySimilar = (view: ScheduleView, recorded: ObservedMessage, received: AdapterEnvelope) => {
@@ -88,7 +94,7 @@ const whySimilar = (view: ScheduleView, recorded: ObservedMessage, received: Ada
     Object.entries(recorded).find(
       ([key, each]) => actual.has(key) && !sameObserved(each, actual.get(key)),
     ) ?? []
-  if (field === undefined) return 'the recorded copy of the message is not available'
+  if (field === undefined) return LOST_COPY
   if (field !== 'entries')
     return `the most similar message has ${field} = ${JSON.stringify(actual.get(field))} instead of ${JSON.stringify(value)}`
   return view.canShorten(received)
@@ -114,6 +120,14 @@ const receive = (view: ScheduleView, line: TraceLine, recorded: ObservedMessage)
   if (input === undefined) return { why: whyDisabled(view, handler) }
   if (input === handler) view.network.remove(received)
   return { input, why: isExact ? undefined : whySimilar(view, recorded, received) }
+}
+
+/** Takes the forwarding message that a line receives off the network. */
+const receiveForward = (view: ScheduleView, line: TraceLine, source: string): LineInput => {
+  const { received, isExact } = findSentMessage(view, { source, dest: line.server }, line) ?? {}
+  if (received === undefined) return { why: `${source} has no Forward message for ${line.server}` }
+  view.network.remove(received)
+  return { input: handlerOf(received), why: isExact ? undefined : LOST_COPY }
 }
 
 /** Returns true if the line sends one request, and the server has already sent such a request. */
@@ -156,7 +170,7 @@ const translateRequest = (
   if (missing !== undefined) return { why: `the line needs "${missing}" in "args"` }
   const args: ObservedArguments = Object.fromEntries(names.map((name) => [name, given[name]]))
   const input = { server, action, ...(names.length > 0 && { args }) }
-  if (view.isEnabled(input)) return { input }
+  if (view.isEnabled(input) || isFollowerRequest(view, input)) return { input }
   const stranger = [args.j ?? server, ...(args.newVoters ?? [])].find(
     (id) => !view.servers.includes(id),
   )
@@ -182,6 +196,8 @@ export const inputFor = (
 ): LineInput => {
   const message = receivedBy(withHiddenRound(line))
   if (message !== undefined) return receive(view, line, message)
+  const forwarder = forwarderOf(line)
+  if (forwarder !== undefined) return receiveForward(view, line, forwarder)
   const { server } = line
   const names = namesOf(line)
   const [first] = names

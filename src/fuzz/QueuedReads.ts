@@ -42,7 +42,7 @@ const roundsShownBy = ({ state: { readRound = 0, readIndex = 0 } = {}, sent = []
 
 /** Returns a line for a step's own input, and one for each read round that the step began. */
 const splitRounds = (line: TraceLine, rounds: number): readonly TraceLine[] => {
-  const { state, digest, reads, results, sent = [], ...input } = line
+  const { state, digest, executed, reads, results, sent = [], ...input } = line
   // AppendEntries must keep its own requests, so their rounds go on the lines before it.
   if (line.action === 'AppendEntries')
     return [...Array.from({ length: rounds }, () => queuedRoundLine(line.server)), line]
@@ -52,6 +52,7 @@ const splitRounds = (line: TraceLine, rounds: number): readonly TraceLine[] => {
   const end = {
     ...(state && { state }),
     ...(digest !== undefined && { digest }),
+    ...(executed !== undefined && { executed }),
     ...(reads && { reads }),
     ...(results && { results }),
   }
@@ -68,10 +69,10 @@ const withoutRounds = (state: ObservedState): ObservedState => {
 }
 
 /** Returns a line without the rounds in the messages of some terms. A replay finds the received one in the note. */
-const hideRounds = (line: TraceLine, terms: ReadonlyMap<Term, ServerId>): TraceLine => {
+const hideRounds = (line: TraceLine, isHidden: (term: Term) => boolean): TraceLine => {
   const hide = (message: ObservedMessage): ObservedMessage => {
     const { readRound, ...rest } = message
-    return readRound !== undefined && terms.has(message.term ?? -1) ? rest : message
+    return readRound !== undefined && isHidden(message.term ?? -1) ? rest : message
   }
   const { message, sent } = line
   const hidden = { ...line, ...(sent && { sent: sent.map(hide) }) }
@@ -96,12 +97,19 @@ export const createQueuedReads = (view: ScheduleView) => {
   const queueLengths = new Map<ServerId, number>()
   /** The terms whose rounds the trace omits, with their leaders. */
   const hiddenTerms = new Map<Term, ServerId>()
+  let hidesAll = false
+  const isHidden = (term: Term): boolean => hidesAll || hiddenTerms.has(term)
   const hidesRounds = (server: ServerId): boolean =>
-    hiddenTerms.size > 0 &&
-    isLeader(view, server) &&
-    hiddenTerms.get(view.statusOf(server).currentTerm) === server
+    hidesAll ||
+    (hiddenTerms.size > 0 &&
+      isLeader(view, server) &&
+      hiddenTerms.get(view.statusOf(server).currentTerm) === server)
   return {
     hidesRounds,
+    /** Omits the rounds for the rest of the run. */
+    hideAllRounds: (): void => {
+      hidesAll = view.options.ReadIndex
+    },
     /** Follows a read that the specification does not enable. Call it before the view changes. */
     add: (server: ServerId, response: StepResponse): void => {
       const isQueued =
@@ -127,7 +135,7 @@ export const createQueuedReads = (view: ScheduleView) => {
     },
     /** Splits the line on which a leader begins the rounds for its queued reads, because a line has only one input. */
     split: (step: TraceLine): readonly TraceLine[] => {
-      const line = hiddenTerms.size > 0 ? hideRounds(step, hiddenTerms) : step
+      const line = hidesAll || hiddenTerms.size > 0 ? hideRounds(step, isHidden) : step
       const { server, action } = line
       if (!isLeader(view, server)) queueLengths.delete(server)
       const rounds = Math.min(roundsShownBy(line), queueLengths.get(server) ?? 0)

@@ -15,6 +15,7 @@ import {
 } from '../trace/RaftTrace.ts'
 import { adaptElection, adaptReplication, mayIgnore } from './Adaptation.ts'
 import type { RunPlan } from './AdapterRun.ts'
+import { isFollowerRequest } from './ClientRequests.ts'
 import { type ForbiddenRequest, give, READS, requestForbiddenChanges } from './ForbiddenRequests.ts'
 import { inputFor } from './LineInputs.ts'
 import { createReadAdaptation } from './ReadHeartbeats.ts'
@@ -31,12 +32,14 @@ import {
   clusterOf,
   completesCrash,
   crashPointOf,
+  forwarderOf,
   hasNoInput,
   replayNoteOf,
   stageOf,
   withheldBefore,
 } from './Transcript.ts'
 import { sameObserved } from './sameObserved.ts'
+import { followScenarioLine, isScenarioLine } from './ScenarioLines.ts'
 import { findDroppedPart, writtenIn } from './WrittenInputs.ts'
 
 /** The progress of a schedule's latest run. Positions count the trace's lines from 0. */
@@ -53,7 +56,7 @@ const restart = (log: ReplayLog): ReplayLog => Object.assign(log, createReplayLo
 
 /** Returns a name for a line's input, such as "Timeout on s1". */
 export const nameInput = (line: TraceLine): string => {
-  const { type, source } = receivedBy(line) ?? {}
+  const { type, source } = receivedBy(line) ?? { type: 'Forward', source: forwarderOf(line) }
   return type !== undefined && source !== undefined
     ? `the ${type} from ${source} to ${line.server}`
     : `${namesOf(line)[0] ?? 'a step'} on ${line.server}`
@@ -76,7 +79,7 @@ function* repeatTrailingSend(view: ScheduleView, line: TraceLine): Inputs<boolea
 
 /** Returns true if a line has no input of its own, and only shows the state after a withheld request. */
 const showsSideEffects = (line: TraceLine): boolean =>
-  namesOf(line).length === 0 && withheldBefore(line).length > 0
+  namesOf(line).length === 0 && withheldBefore(line).length > 0 && forwarderOf(line) === undefined
 
 /** Returns true if the previous line is the UpdateTerm step for the message that `line` handles. */
 const followsItsUpdateTerm = (
@@ -126,12 +129,14 @@ function* repeatLine(
     ...(postponed && { isFollowed: postponed === 'followed' }),
   }
   const before = view.latest(line.server)
+  const mayRefuse =
+    input.isForbidden === true || isFollowerRequest(view, input) || view.sessions.isRetry(input)
   if (postponed === 'restarted') yield input
   else yield* give(view, input)
   const whyAltered = whyInexact(input)
   if (whyAltered !== undefined) return `altered ${nameInput(line)}, because ${whyAltered}`
-  // Declining a saved run's last input, or a forbidden one, can be the very fix that the replay tests.
-  const isTaken = mayDecline || input.isForbidden === true || view.latest(line.server) !== before
+  // Declining a saved run's last input, or a request that may be refused, can be the very fix that the replay tests.
+  const isTaken = mayDecline || mayRefuse || view.latest(line.server) !== before
   const reason = view.lastRejection?.() ?? 'no reason'
   return whyUnless(isTaken, line, `${line.server} declined it: ${reason}`)
 }
@@ -208,7 +213,8 @@ export const recordedSchedule = (
       log.position = position
       const next = steps[k + 1]?.line
       const reasons = [...(yield* repeatWithheld(view, line, next, isVerbatim))]
-      if (!needsNoInput(view, line, steps[k - 1]?.line)) {
+      if (isScenarioLine(line)) reasons.push(yield* followScenarioLine(view, line))
+      else if (!needsNoInput(view, line, steps[k - 1]?.line)) {
         const isResent = yield* repeatTrailingSend(view, line)
         const manner = {
           isVerbatim,

@@ -4,7 +4,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { createTolerantMonitor } from '../check/runs/TolerantMonitor.ts'
 import { type CheckPolicy, isWaived } from '../check/Verdict.ts'
 import { invariantViolated } from '../raft/Invariant.ts'
-import { isGenerated, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
+import { isGenerated, type TraceHeader } from '../trace/RaftTrace.ts'
 import type { Harness, RunResult } from './AdapterRun.ts'
 import {
   type Campaign,
@@ -24,6 +24,7 @@ import { DEFAULT_COMMAND } from './LineInputs.ts'
 import { originOf, withOrigin } from './Origin.ts'
 import { createReplayLog, nameInput, type ReplayLog, replayPlan } from './RecordedSchedule.ts'
 import { addRun, addWithheldChanges, showsState } from './RunTotals.ts'
+import type { ScenarioLine } from './ScenarioLines.ts'
 import { performTasks, type TaskKind } from './Tasks.ts'
 import { replayNoteOf, stageOf, withStage } from './Transcript.ts'
 import { isScenario } from './WrittenInputs.ts'
@@ -32,7 +33,7 @@ import { isScenario } from './WrittenInputs.ts'
 export interface SavedRun {
   readonly file: string
   readonly header: TraceHeader
-  readonly lines: readonly TraceLine[]
+  readonly lines: readonly ScenarioLine[]
   /** The number of each line in the file. */
   readonly lineNumbers: readonly number[]
 }
@@ -43,8 +44,8 @@ interface Shortfall extends Omit<ReplayGap, 'file'> {
 }
 
 /** Returns a server whose messages are received in `lines`, but that has no line of its own. */
-const findAbsentSender = (lines: readonly TraceLine[]): string | undefined => {
-  const present = new Set(lines.map(({ server }) => server))
+const findAbsentSender = (lines: readonly ScenarioLine[]): string | undefined => {
+  const present = new Set(lines.flatMap(({ server, deliver = [server] }) => deliver))
   return lines
     .map(({ message }) => message?.source)
     .find((id) => id !== undefined && !present.has(id))

@@ -5,9 +5,18 @@ import type { ActionName } from '../raft/Actions.ts'
 import { membersOf } from '../raft/Configuration.ts'
 import type { Index, ServerId } from '../raft/Scalars.ts'
 import type { Options } from '../raft/Constants.ts'
-import type { AdapterEnvelope, AdapterInput, AdapterTimer, StepResponse } from '../trace/Adapter.ts'
+import type { WaitingRequest } from '../safety/WaitingRequests.ts'
+import type {
+  AdapterCapability,
+  AdapterEnvelope,
+  AdapterInput,
+  AdapterTimer,
+  StepResponse,
+} from '../trace/Adapter.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
+import type { TraceLine } from '../trace/RaftTrace.ts'
 import { sameObserved } from './sameObserved.ts'
+import type { SessionClients } from './SessionClients.ts'
 import { type FuzzStage, isInStage } from './Stages.ts'
 
 /** A simulated network. It contains only messages that the implementation actually sent. */
@@ -87,6 +96,7 @@ export interface ScheduleView {
   readonly options: Options
   /** The actions that the implementation takes automatically, without being asked. */
   readonly does: ReadonlySet<ActionName>
+  readonly can: ReadonlySet<AdapterCapability>
   /** The stage that limits the inputs, if any. */
   readonly stage?: FuzzStage | undefined
   /** True if the adapter can crash a server in the middle of a step. */
@@ -96,6 +106,9 @@ export interface ScheduleView {
   readonly network: AdapterNetwork
   /** Returns the number that the next step's line will have in the trace, where the header is line 1. */
   readonly nextLine: () => number
+  /** The trace so far, without its header. */
+  readonly lines: readonly TraceLine[]
+  readonly sessions: SessionClients
   /** Returns the response to a server's last step, or undefined if it has taken none. */
   readonly latest: (server: ServerId) => StepResponse | undefined
   /**
@@ -113,6 +126,8 @@ export interface ScheduleView {
   readonly hidesRounds?: (server: ServerId) => boolean
   /** Returns true if a leader has postponed a command or a membership change, and has yet to append it. */
   readonly hasQueuedWrite?: (server: ServerId) => boolean
+  /** Returns the requests that a server has yet to answer, if its adapter declares that it answers all. */
+  readonly waitingAt?: (server: ServerId) => readonly WaitingRequest[]
   /** Returns the adapter's reason if it refused or lost the last input. */
   readonly lastRejection?: () => string | undefined
 }
@@ -191,10 +206,10 @@ export function* tryInput(view: ScheduleView, ...choices: readonly AdapterInput[
   if (input !== undefined) yield input
 }
 
-/** Returns the input with which a message's recipient handles it. */
+/** Returns the input with which a message's recipient handles it. A forwarding message has no type. */
 export const handlerOf = (received: AdapterEnvelope): AdapterInput => {
   const { message } = received
-  const action = 'type' in message ? (`Handle${message.type}` as const) : 'UpdateTerm'
+  const action = 'type' in message ? (`Handle${message.type}` as const) : 'ClientRequest'
   return { server: message.dest, action, received }
 }
 

@@ -1,6 +1,7 @@
 /** Decides which trace lines describe a step, if the server did something other than the requested action. */
-import type { AdapterInput, StepResponse } from '../trace/Adapter.ts'
+import { type AdapterInput, isForward, type StepResponse } from '../trace/Adapter.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
+import { isFollowerRequest } from './ClientRequests.ts'
 import { READS, sideEffectsOf, WRITES } from './ForbiddenRequests.ts'
 import { createQueuedReads } from './QueuedReads.ts'
 import { createQueuedWrites } from './QueuedWrites.ts'
@@ -24,11 +25,12 @@ const withoutAction = ({ action: _action, ...line }: TraceLine): TraceLine => li
 const withoutInput = ({ args: _args, note: _note, ...line }: TraceLine): TraceLine =>
   withoutAction(line)
 
-/** Returns the results of commands in a response, if it has any. They need a line even if the step does not. */
-const resultsIn = ({ results }: StepResponse): Pick<TraceLine, 'results'> | undefined =>
-  results && [results.succeeded, results.failed].some((commands) => commands?.length)
-    ? { results }
-    : undefined
+/** Returns true if a step answers a command. That needs a line even if the step does not. */
+const answersCommand = ({ results = {} }: StepResponse): boolean =>
+  [results.succeeded, results.failed, results.unknown].some((commands) => commands?.length)
+
+const answersRead = ({ reads = {} }: StepResponse): boolean =>
+  [reads.served, reads.refused].some((ids) => ids?.length)
 
 /** Removes a request's own command from the failures. In a trace, it would pass for the result of an earlier attempt. */
 const withoutRefusal = ({ args }: AdapterInput, response: StepResponse): StepResponse => {
@@ -51,7 +53,10 @@ export const createStepLines = (
     /** Stores the lasting effects of a withheld request. Returns their line, if it needs one. */
     observeWithheld: (input: AdapterInput, response: StepResponse): TraceLine | undefined => {
       const state = sideEffectsOf(view, input.server, response.state)
-      const results = resultsIn(withoutRefusal(input, response))
+      const others = withoutRefusal(input, response)
+      const results = answersCommand(others)
+        ? { results: view.sessions.heard(others.results ?? {}) }
+        : undefined
       if (state) observe(input, { state, sent: [] })
       // The server did not take the requested action, so the checker must infer what it did instead.
       return (state ?? results) && { server: input.server, ...(state && { state }), ...results }
@@ -62,6 +67,11 @@ export const createStepLines = (
      */
     observe: (input: AdapterInput, given: StepResponse, isPostponed: boolean) => {
       const { server, action } = input
+      // From now on, a leader can append a command or begin a read round in any step.
+      if (isFollowerRequest(view, input) || given.sent.some(isForward)) {
+        reads.hideAllRounds()
+        writes.expectForwarded()
+      }
       if (isPostponed && READS.includes(action)) reads.add(server, given)
       if (isPostponed && WRITES.includes(action)) writes.add(server)
       const response = reads.withoutHiddenRounds(server, given)
@@ -73,10 +83,12 @@ export const createStepLines = (
       const isLapse = onlyLosesContact(view, input, response) && !isRequired(input)
       const splitWrites = writes.splitterFor(input, response)
       const step = observe(input, reads.withoutCrashedRounds(input, response))
-      const ignored = (resultsIn(response) ? step : []).map((line) => ({
-        ...withoutInput(line),
-        note: { requested: { action } },
-      }))
+      const ignored = (answersCommand(response) || answersRead(response) ? step : []).map(
+        (line) => ({
+          ...withoutInput(line),
+          note: { requested: { action } },
+        }),
+      )
       const stepLines = (ignoresStaleTimer ? ignored : step)
         .map((line) => (isLapse ? asContactLapse(line) : line))
         .map((line) => (isPostponed ? withoutInput(line) : line))

@@ -19,11 +19,13 @@ export const createSubmittedCommands = (): SubmittedCommands => {
     findMisnamed: (response) => {
       if (!('state' in response)) return undefined
       const { results = {}, state } = response
+      if (results.arrived !== undefined)
+        return 'results has the key "arrived", expected only outcomes; remove it, because fuzz records each arrival itself'
       // If the log has the wrong command too, the fault may be in the Raft, and the conformance check reports it.
       const isKnown = (command: string): boolean =>
         commands.has(command) ||
         (state.log ?? state.logTail?.entries ?? []).some(({ value }) => value === command)
-      for (const outcome of ['succeeded', 'failed'] as const) {
+      for (const outcome of ['succeeded', 'failed', 'unknown'] as const) {
         const unknown = results[outcome]?.map(commandOf).find((command) => !isKnown(command))
         if (unknown === undefined) continue
         const latest = [...commands].at(-1)

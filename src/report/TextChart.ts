@@ -1,7 +1,7 @@
 /** Draws a short run as a message chart in plain text, with one lane per server and one row per step. */
 import { observedLastIndex } from '../check/observed/Observation.ts'
 import { withoutPadding } from '../fuzz/CommandPadding.ts'
-import { lostMessageOf } from '../fuzz/Transcript.ts'
+import { asRequested, forwarderOf, isClientStep, lostMessageOf } from '../fuzz/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { commandOf, servedIds } from '../trace/Requests.ts'
@@ -25,7 +25,7 @@ const fieldsOf = (
 
 const showMessage = (m: ObservedMessage): string => {
   const name =
-    'type' in m ? m.type.replace(/Request$/, '').replace(/Response$/, ' response') : 'message'
+    'type' in m ? m.type.replace(/Request$/, '').replace(/Response$/, ' response') : 'Forward'
   const position = (index?: number, term?: number) =>
     index === undefined ? undefined : [index, term].filter((n) => n !== undefined).join('@')
   const isAccepted = m.voteGranted ?? m.success
@@ -40,7 +40,7 @@ const showMessage = (m: ObservedMessage): string => {
       match: isAccepted === true ? m.matchIndex : undefined,
     }),
   ]
-  return `${name} (${details.join(', ')})`
+  return details.length === 0 ? name : `${name} (${details.join(', ')})`
 }
 
 const summaryOf = (state: ObservedState): readonly string[] => {
@@ -118,6 +118,13 @@ const showStep = (line: TraceLine, before: ObservedState): string => {
   return `${input}${crash}${changes.length === 0 ? '' : `: ${changes.join(', ')}`}`
 }
 
+/** Returns a line with the client's request or the forwarding message that only its note has. */
+const withClientInput = (line: TraceLine): TraceLine => {
+  const source = forwarderOf(line)
+  if (source !== undefined) return { ...line, message: { source } }
+  return isClientStep(line) ? asRequested(line) : line
+}
+
 /** Draws an arrow from the sender's lane to the server's, or a star for a step without a message. */
 const drawLanes = (servers: readonly string[], { server, message }: TraceLine): string => {
   const to = LANE_WIDTH * servers.indexOf(server)
@@ -150,7 +157,7 @@ export const showTextChart = (
   start: number,
 ): readonly string[] => {
   const states = new Map<string, ObservedState>()
-  const rows = lines.map((line, k) => {
+  const rows = lines.map(withClientInput).map((line, k) => {
     const before = states.get(line.server) ?? INITIAL_STATE
     states.set(line.server, line.state ?? before)
     const lost = lostMessageOf(line)

@@ -3,6 +3,7 @@ import test from 'ava'
 import { recordedSchedule } from '../../src/fuzz/RecordedSchedule.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { ApplyEntry } from '../../src/raft/Commitment.ts'
+import { isSessionRequest, toEntries } from '../../src/raft/Log.ts'
 import type { Session } from '../../src/raft/StateMachine.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../../scripts/mutants/mutants.ts'
@@ -53,13 +54,33 @@ const wrong = (lastApplied: number, executed: string | null, expected: string | 
   expected: [expected],
 })
 
+const EXECUTED_TWICE = { kind: 'checked', names: ['ExecutedAtMostOnce'] }
+
 test('a request that the session rules exclude must not be executed', async (t) => {
   const retries = [request(1, 1, 'x'), request(1, 2, 'y'), request(1, 1, 'x')]
-  t.deepEqual(await failureOf(mutant('SupersededRequestExecuted'), ...retries), wrong(4, 'x', 'y'))
-  t.deepEqual(
-    await failureOf(mutant('UnknownSessionOpened'), request(7, 1, 'x')),
-    wrong(2, 'x', null),
-  )
+  t.deepEqual(await failureOf(mutant('SupersededRequestExecuted'), ...retries), EXECUTED_TWICE)
+})
+
+test('clients need not register, but a retry must not be executed after its session expires', async (t) => {
+  const unregistered = [request(7, 1, 'x'), request(7, 2, 'y'), request(7, 1, 'x')]
+  t.is(await failureOf(mutant('UnknownSessionOpened'), ...unregistered), undefined)
+  t.is(await failureOf(coreWith(), ...unregistered), undefined)
+  const expired = [request(1, 1, 'x'), REGISTER, REGISTER, request(3, 1, 'y'), request(1, 1, 'x')]
+  t.deepEqual(await failureOf(mutant('UnknownSessionOpened'), ...expired), EXECUTED_TWICE)
+})
+
+test('a session may reject a gap in its sequence, but not its next request', async (t) => {
+  const rejectingGaps = (next: number) =>
+    coreWith({
+      ApplyEntry: (constants, s, parameters) => {
+        const entry = toEntries(s.log)[s.lastApplied]
+        const isGap = entry !== undefined && isSessionRequest(entry) && entry.sequenceNum > next
+        const sessions = isGap ? [] : s.machine.sessions
+        return ApplyEntry(constants, { ...s, machine: { ...s.machine, sessions } }, parameters)
+      },
+    })
+  t.is(await failureOf(rejectingGaps(1), request(1, 2, 'y')), undefined)
+  t.deepEqual(await failureOf(rejectingGaps(0), request(1, 1, 'x')), wrong(2, null, 'x'))
 })
 
 test('a new request must be executed, whatever other sessions have used its number', async (t) => {
@@ -100,5 +121,5 @@ test('a request that a later one has overtaken may be executed, but only once', 
   const overtaken = [request(1, 2, 'y'), request(1, 1, 'x')]
   t.is(await failureOf(concurrent, ...overtaken), undefined)
   t.is(await failureOf(coreWith(), ...overtaken), undefined)
-  t.like(await failureOf(concurrent, ...overtaken, request(1, 2, 'y')), { kind: 'execution' })
+  t.like(await failureOf(concurrent, ...overtaken, request(1, 2, 'y')), EXECUTED_TWICE)
 })

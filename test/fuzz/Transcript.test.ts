@@ -40,7 +40,9 @@ test('after a crash, only the messages of a term that the restart began count as
     const { observe } = createTranscript(header, { ready: true, does: [] })
     const state = { role: 'Leader', currentTerm: 1 } as const
     observe({ server: 's1', action: 'Timeout' }, { state, sent: [] })
-    const sent = [1, currentTerm].map((term) => ({ message: { dest: 's2', term } }))
+    const sent = [1, currentTerm].map((term) => ({
+      message: { type: 'AppendEntriesRequest', dest: 's2', term } as const,
+    }))
     const input = { server: 's1', action: 'ClientRequest', crash: 1 } as const
     const lines = observe(input, { state: { ...state, currentTerm }, sent })
     return lines.flatMap((line) => line.sent ?? []).map(({ term }) => term)

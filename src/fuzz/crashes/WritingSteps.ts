@@ -6,6 +6,7 @@ import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { sameObserved } from '../sameObserved.ts'
 import { termAt } from '../search/InputClasses.ts'
 import type { FuzzStage } from '../Stages.ts'
+import { isClientStep } from '../Transcript.ts'
 
 /** The kinds of step that write, and the stage that adds each. One step can be of several kinds. */
 export const WRITE_KINDS = {
@@ -142,7 +143,7 @@ const circumstancesOf = (
   }
 }
 
-/** Returns the writing steps of a run, up to its first crash in the middle of a step. */
+/** Returns the writing steps of a run, up to its first crash within a step, or request that only arrives. */
 export const writingSteps = (
   header: TraceHeader,
   lines: readonly TraceLine[],
@@ -154,7 +155,7 @@ export const writingSteps = (
   const steps: WritingStep[] = []
   for (const [k, line] of lines.entries()) {
     const { server, action, state: after } = line
-    if (line.interrupted === true || after === undefined) break
+    if (line.interrupted === true || after === undefined || isClientStep(line)) break
     const before = states.get(server) ?? {}
     states.set(server, after)
     if (action === 'Restart') {

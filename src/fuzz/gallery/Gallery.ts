@@ -9,6 +9,7 @@ import { leaseBugs } from './Leases.ts'
 import { membershipBugs } from './Membership.ts'
 import { nonVoterBugs } from './NonVoters.ts'
 import { replicationBugs } from './Replication.ts'
+import { requestBugs } from './Requests.ts'
 import { resultBugs } from './Results.ts'
 import { snapshotRaceBugs } from './SnapshotRaces.ts'
 import { snapshotBugs } from './Snapshots.ts'
@@ -26,6 +27,7 @@ export const gallery: readonly GalleryBug[] = [
   ...additionBugs,
   ...resultBugs,
   ...clientBugs,
+  ...requestBugs,
   ...leaseBugs,
 ]
 

@@ -11,6 +11,7 @@ import type {
 } from '../../trace/Adapter.ts'
 import type { RunPlan } from '../AdapterRun.ts'
 import type { AdapterClient } from '../Client.ts'
+import { isFollowerRequest } from '../ClientRequests.ts'
 import { isForbidden } from '../ForbiddenRequests.ts'
 import { sameObserved } from '../sameObserved.ts'
 import { asSent, mayRequest, type ScheduleView, timerOf } from '../Schedule.ts'
@@ -63,7 +64,7 @@ const inputToCheck = (view: ScheduleView, exchange: Exchange): AdapterInput | 's
   // The response to two concurrent inputs does not show which of them the server handled first.
   if (input.meanwhile !== undefined) return 'stop'
   if (input.received !== undefined && !takeMessage(view, input.received)) return 'stop'
-  if (mayRequest(view, input)) return input
+  if (mayRequest(view, input) || isFollowerRequest(view, input)) return input
   if (isIgnored(view, exchange)) return 'skip'
   return isForbidden(view, input) ? { ...input, isForbidden: true } : 'stop'
 }

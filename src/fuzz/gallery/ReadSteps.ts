@@ -1,5 +1,6 @@
 /** Building blocks for the gallery runs that read at leader s1 (dissertation §6.4). */
-import type { ServerId } from '../../raft/Scalars.ts'
+import type { Index, ServerId } from '../../raft/Scalars.ts'
+import { servedIds } from '../../trace/Requests.ts'
 import { hasNoEffect } from '../Transcript.ts'
 import {
   assume,
@@ -30,6 +31,33 @@ export const requestRead = async (
   }
   return c.reads[position]
 }
+
+/** Requests a read from a server in any role. Returns undefined if the server does not list one as begun. */
+export const readAt = async (
+  c: GalleryCluster,
+  server: ServerId,
+): Promise<GalleryRead | undefined> => {
+  const position = c.reads.length
+  await tryInput(c, { server, action: 'BeginReadRound' })
+  return c.reads[position]
+}
+
+export const waitingReads = (c: GalleryCluster): readonly GalleryRead[] =>
+  c.reads.filter(({ isServed, isRefused }) => !isServed && !isRefused)
+
+/** Returns true if a read was served before its server had applied `index`. */
+export const servesBelow = (
+  c: GalleryCluster,
+  read: GalleryRead | undefined,
+  index: Index,
+): boolean =>
+  c.steps
+    .slice(read?.step ?? Infinity)
+    .filter(({ server }) => server === read?.server)
+    .some(
+      ({ reads, state: { commitIndex = index, lastApplied = commitIndex } }) =>
+        lastApplied < index && servedIds(reads).some((id) => id === read?.id),
+    )
 
 /** Has a timer of s1 expire. Returns false if the adapter cannot do so on request. */
 export const firesTimer = async (c: GalleryCluster, action: 'LeaseLapsed' | 'AbortTransfer') =>

@@ -38,7 +38,7 @@ interface WaitingCommand {
 }
 
 /** Returns the submitted commands with a result of this kind. Under other names, a wrong result would go unnoticed. */
-const reported = (c: GalleryCluster, kind: keyof CommandResults): readonly string[] =>
+export const reported = (c: GalleryCluster, kind: keyof CommandResults): readonly string[] =>
   c.steps
     .flatMap(({ results }) => results?.[kind]?.map(commandOf) ?? [])
     .filter((command) => c.inputs.some(({ args }) => args?.v === command))
@@ -58,7 +58,7 @@ const assumeResults = (c: GalleryCluster): void =>
   assume(reported(c, 'succeeded').length + reported(c, 'failed').length > 0, NO_RESULTS)
 
 /** Elects s1 and commits a command. Aborts the run unless that command succeeds. */
-const bootstrapWithSuccess = async (c: GalleryCluster): Promise<void> => {
+export const bootstrapWithSuccess = async (c: GalleryCluster): Promise<void> => {
   await bootstrap(c)
   assume(reported(c, 'succeeded').length > 0, NO_RESULTS)
 }
@@ -81,7 +81,7 @@ const submitTo = async (c: GalleryCluster, leader: ServerId, peer: ServerId) => 
 }
 
 /** Has a leader commit a new command, and with it all earlier entries, and lets `peers` apply them. */
-const commitAll = async (c: GalleryCluster, leader: ServerId, ...peers: ServerId[]) => {
+export const commitAll = async (c: GalleryCluster, leader: ServerId, ...peers: ServerId[]) => {
   const index = await propose(c, leader)
   const isCommitted = () => [leader, ...peers].every((s) => commitIndexOf(c, s) >= index)
   assume(
@@ -126,7 +126,7 @@ const FAILOVERS: readonly ((c: GalleryCluster, roles: Roles) => Promise<void>)[]
 ]
 
 /** Returns true if `hasSymptom` does for any of the failovers. Each must leave its successor as the leader of all. */
-const inAnyFailover = async (
+export const inAnyFailover = async (
   c: GalleryCluster,
   hasSymptom: (roles: Roles, failOver: () => Promise<void>) => Promise<boolean>,
 ): Promise<boolean> => {

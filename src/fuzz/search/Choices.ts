@@ -2,8 +2,9 @@
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Scalars.ts'
 import { newRng, type Rng } from '../../sim/Rng.ts'
-import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
+import { type AdapterEnvelope, type AdapterInput, isForward } from '../../trace/Adapter.ts'
 import { ACTIONS, type ObservedArguments } from '../../trace/RaftTrace.ts'
+import { isFollowerRequest } from '../ClientRequests.ts'
 import { nthCommand } from '../CommandPadding.ts'
 import { give, isForbidden, isRedundant } from '../ForbiddenRequests.ts'
 import {
@@ -81,6 +82,11 @@ export interface Chooser {
   /** The actions that may be requested and that receive no message. */
   readonly localActions: readonly ActionName[]
   readonly nextCommand: () => string
+  /**
+   * True if clients also reach servers that do not lead. Such a run has no crash within a step, because an interrupted
+   * line cannot be split into one for each forwarded command.
+   */
+  readonly usesFollowers: boolean
 }
 
 export const createChooser = (
@@ -100,6 +106,7 @@ export const createChooser = (
     counts,
     localActions,
     nextCommand: () => nthCommand(++commands),
+    usesFollowers: view.can.has('anyRole') && mix.crash === 0,
   }
 }
 
@@ -118,6 +125,26 @@ export const shuffle = <A>(
 export const timesSeen = ({ view, counts }: Chooser, input: AdapterInput): number =>
   counts.get(inputClassOf(view, input)) ?? 0
 
+/** The probabilities that a session's client repeats its latest request, and that an earlier one is delayed. */
+const RETRY_RATE = 0.35
+const DELAY_RATE = 0.15
+
+/** Returns a retry of one of the requests of client `c`, or else its next request. */
+const sessionRequestOf = ({ view, rng }: Chooser, c: number, v: string): ObservedArguments => {
+  const requests = view.sessions.requestsOf(c)
+  const choice = rng.fraction()
+  const earlier = choice < RETRY_RATE ? requests.at(-1) : rng.oneOf(requests)
+  return (choice < RETRY_RATE + DELAY_RATE && earlier) || { c, n: requests.length + 1, v }
+}
+
+/** Returns the ID of the client for a session request. It may have an old session, or none at all. */
+const chooseClient = ({ view, rng }: Chooser, newest: number, lastIndex: number): number => {
+  if (newest > 0 && rng.happens(0.5)) return newest
+  const ids = Array.from({ length: lastIndex + 1 }, (_, k) => k + 1)
+  const active = ids.filter((c) => view.sessions.requestsOf(c).length > 0)
+  return rng.oneOf(active.length > 0 && rng.happens(0.8) ? active : ids) ?? newest
+}
+
 /** Returns random arguments for an action, which may not be enabled. */
 const argumentsOf = (chooser: Chooser, server: ServerId, action: ActionName): ObservedArguments => {
   const { view, rng, mix } = chooser
@@ -127,7 +154,7 @@ const argumentsOf = (chooser: Chooser, server: ServerId, action: ActionName): Ob
     rng.oneOf(view.servers.filter((id) => id !== server || action === 'RemoveServer')) ?? server
   const given: Required<ObservedArguments> = {
     j,
-    n: 1 + rng.below(action === 'SessionRequest' ? 3 : 2),
+    n: 1 + rng.below(2),
     v: chooser.nextCommand(),
     c: (snapshot?.lastIncludedIndex ?? 0) + 1 + log.findLastIndex((entry) => entry.registration),
     N: commitIndex + 1 + rng.below(Math.max(1, end[1] - commitIndex)),
@@ -138,8 +165,8 @@ const argumentsOf = (chooser: Chooser, server: ServerId, action: ActionName): Ob
       j,
       n: Math.min(rng.below(mix.batchSize + 2), Math.max(0, end[1] + 1 - (nextIndex[j] ?? end[1]))),
     }
-  if (action === 'SessionRequest' && (given.c === 0 || rng.happens(0.3)))
-    return { c: 1 + rng.below(end[1] + 1), n: given.n, v: given.v }
+  if (action === 'SessionRequest')
+    return sessionRequestOf(chooser, chooseClient(chooser, given.c, end[1]), given.v)
   return Object.fromEntries(
     Object.entries(given).filter(([name]) => actions[action].parameters.some((p) => p === name)),
   )
@@ -156,7 +183,8 @@ export const instantiate = (
   const args = hasArguments ? argumentsOf(chooser, server, action) : undefined
   const input = { server, action, ...(args && { args }) }
   if (args?.newVoters?.length === 0) return undefined
-  if (view.isEnabled(input)) return input
+  if (view.isEnabled(input) || (chooser.usesFollowers && isFollowerRequest(view, input)))
+    return input
   const forbidden = { ...input, isForbidden: true }
   // Most random membership requests are redundant, so at a fixed rate they would crowd out real changes.
   const rate = isRedundant(view, input) ? 1 / (1 + timesSeen(chooser, forbidden)) : mix.impatience
@@ -186,6 +214,8 @@ const maybeCrash = (chooser: Chooser, input: AdapterInput): AdapterInput => {
   const { view, rng, mix } = chooser
   if (!view.canCrash || mix.crash === 0 || input.action === 'Restart' || input.isForbidden)
     return input
+  // The line of an interrupted step needs an action, which a forwarded request or a retry may not have.
+  if (isForward(input.received) || view.sessions.isRetry(input)) return input
   const crashing = { ...input, crash: 1 + rng.below(MAX_CRASH_POINT) }
   const { prevLogIndex = 0, entries = [] } = input.received?.message ?? {}
   const [, last] = view.statusOf(input.server).end
@@ -218,7 +248,8 @@ export function* commitTo(chooser: Chooser, chosen: AdapterInput): Inputs {
   const input = maybeCrash(chooser, chosen)
   const { server, action, received, crash } = input
   yield* giveCounted(chooser, input)
-  for (let k = action === 'ClientRequest' ? rng.below(mix.batchSize) : 0; k > 0; k--) {
+  const isBatch = action === 'ClientRequest' && received === undefined
+  for (let k = isBatch ? rng.below(mix.batchSize) : 0; k > 0; k--) {
     const next = instantiate(chooser, server, action)
     if (next !== undefined) yield* giveCounted(chooser, next)
   }

@@ -1,6 +1,6 @@
 /** Delivers the messages between a leader or a candidate and its peers, with delays and interruptions. */
 import type { ServerId } from '../../raft/Scalars.ts'
-import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
+import { type AdapterEnvelope, type AdapterInput, isForward } from '../../trace/Adapter.ts'
 import { finishStep } from '../Recovery.ts'
 import {
   handlerOf,
@@ -107,6 +107,18 @@ export function* exchange(
     left--
     yield* receive(run, arriving)
   }
+}
+
+/** Delivers most of the forwarding messages that were sent from position `since` on, and the responses to them. */
+export function* relay(
+  run: Chooser,
+  server: ServerId,
+  peers: readonly ServerId[],
+  since: number,
+): Inputs {
+  yield* exchange(run, server, peers, since, (sent) =>
+    isForward(sent) && run.rng.happens(0.8) ? sent : undefined,
+  )
 }
 
 /** Returns the earlier messages that can still arrive. */

@@ -2,6 +2,7 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Scalars.ts'
 import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
+import { isFollowerRequest } from '../ClientRequests.ts'
 import {
   handlerOf,
   type Inputs,
@@ -70,12 +71,19 @@ const weightOf = (walk: Walk, input: AdapterInput, hasLeader: boolean): number =
   return (weight / share) * (1 + 10 / (1 + timesSeen(walk, input)))
 }
 
+/** Returns the weight of a client's request to a server that does not lead, or undefined for any other input. */
+const weightAtFollower = ({ view, mix, usesFollowers }: Walk, input: AdapterInput) =>
+  usesFollowers && isFollowerRequest(view, input)
+    ? mix.weights[KINDS[input.action] ?? 'command'] / view.servers.length
+    : undefined
+
 /** Returns a random input other than a message, or undefined if it finds none. */
 const chooseLocalInput = (walk: Walk): AdapterInput | undefined => {
   const { view, rng, localActions } = walk
   const hasLeader = view.servers.some((server) => view.statusOf(server).role === 'Leader')
   const all = view.servers.flatMap((server) => localActions.map((action) => ({ server, action })))
-  for (const { server, action } of shuffle(rng, all, (it) => weightOf(walk, it, hasLeader))) {
+  const weigh = (it: AdapterInput) => weightAtFollower(walk, it) ?? weightOf(walk, it, hasLeader)
+  for (const { server, action } of shuffle(rng, all, weigh)) {
     const input = instantiate(walk, server, action)
     if (input !== undefined) return input
   }

@@ -42,7 +42,7 @@ for (const [files, code] of [
 test('the report counts the followed traces, and gives the line at which each other one was left', async (t) => {
   const files = ['followed', 'left', 'refused']
   const why =
-    'skipped ClientRequest on s1, because s1 is a follower in term 1, and the specification does not enable the action in its state'
+    'skipped ClientRequest on s1, because s1 is a follower in term 1, and the adapter does not list "anyRole" in "can"'
   const { stdout } = await replay(files)
   t.regex(stdout, /replayed +2 traces, .*\n {2}followed +1 of 3 traces to the end\n/)
   t.true(stdout.includes(` left:5: ${why}\n`), stdout)

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { answeringClients } from '../../../scripts/mutants/faultyApplications.ts'
+import { servingClients } from '../../../scripts/mutants/clientService.ts'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import { version } from '../../../src/cli/version.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
@@ -68,7 +69,8 @@ for (const { name, bug, core } of sweep(faultyCores, 3))
     t.not(saved.length, 0)
     for (const [file, text] of saved) {
       const faulty = await replay(reporting(core), text, ...flags, '--fail-fast')
-      const fix = bug === REJOINS ? droppingOldResponse() : reporting()
+      const service = core.application?.can && { application: servingClients() }
+      const fix = bug === REJOINS ? droppingOldResponse() : reporting(service)
       const fixed = await replay(fix, text, ...flags)
       t.deepEqual([faulty.code, fixed.code], [1, 0], `${file}\n${fixed.stdout}`)
     }

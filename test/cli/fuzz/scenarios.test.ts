@@ -132,7 +132,7 @@ test('a change that is still postponed after the last input does not reach the r
 const SKIPS: readonly (readonly [object, string])[] = [
   [
     { server: 's2', action: 'ClientRequest' },
-    'skipped ClientRequest on s2, because s2 is a follower in term 1, and the specification does not enable the action in its state',
+    'skipped ClientRequest on s2, because s2 is a follower in term 1, and the adapter does not list "anyRole" in "can"',
   ],
   [
     receive('RequestVoteResponse', 's3', 's1'),

@@ -1,10 +1,11 @@
 /** Checks the test of a change that overlaps an addition, on Rafts with and without learners. */
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
-import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
+import { type FaultyCore, faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { latestConfigurationIndex } from '../../../src/raft/Log.ts'
 import { appendConfiguration } from '../../../src/raft/Membership.ts'
+import type { Server } from '../../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
 import { AddServer, RemoveServer } from '../../../src/raft/SingleServerChanges.ts'
 import { FIXED_CORES } from '../FixedCores.ts'
@@ -57,4 +58,29 @@ test('a leader that promotes its learners by itself is not tested', async (t) =>
   t.deepEqual(await outcomesFor(coreSubject({ rules }), ADDITION), [
     'the test needs s4 to remain a learner, but s1 may have made it a voter',
   ])
+})
+
+test('the tests that add a voter also run if the voter must first be a learner', async (t) => {
+  const isStranger = (s: Server, j: string): boolean => {
+    const { voters, learners } = configurationUpTo(s, s.log.length)
+    return !voters.includes(j) && !learners.includes(j)
+  }
+  const learnersFirst = ({ rules = {}, ...core }: FaultyCore = {}) =>
+    coreSubject({
+      ...core,
+      rules: {
+        ...rules,
+        AddServer: (constants, s, args) =>
+          isStranger(s, args.j) ? none : AddServer(constants, s, args),
+      },
+    })
+  for (const name of [
+    'ApplyRestoresOlderConfiguration',
+    'UncommittedConfigurationIgnored',
+    'ReadQuorumOfEarlierSize',
+  ]) {
+    const { core } = faultyCores.find(({ bug }) => bug === name) ?? {}
+    t.deepEqual(await outcomesFor(learnersFirst(), name), ['not affected'], name)
+    t.deepEqual(await outcomesFor(learnersFirst(core), name), ['affected'], name)
+  }
 })

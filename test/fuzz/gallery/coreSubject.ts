@@ -55,12 +55,13 @@ export const coreSubject = (
     ask: (input) => {
       try {
         const { sent, ...rest } = JSON.parse(respond(inputText(input))) as {
-          sent?: AdapterEnvelope['message'][]
+          sent?: (AdapterEnvelope['message'] & { note?: unknown })[]
         }
-        return Promise.resolve({
-          ...rest,
-          ...(sent && { sent: sent.map((message) => ({ message })) }),
-        } as EventResponse)
+        // Only a forwarding message has a note.
+        const envelopes = sent?.map(({ note, ...message }) =>
+          note === undefined ? { message } : { message: { dest: message.dest }, note },
+        )
+        return Promise.resolve({ ...rest, ...(sent && { sent: envelopes }) } as EventResponse)
       } catch (error) {
         return abortRun(`the core threw an exception: ${String(error)}`)
       }

@@ -96,3 +96,11 @@ for (const way of ['Restart', 'HandleTimeoutNowRequest'])
     const mix = { ...MIX, impatience: 0, weights: { ...MIX.weights, read: 1 } }
     t.true(await reaches(options, {}, isWanted, mix))
   })
+
+test('with PreVote, a candidate hears from the winner of its election', async (t) => {
+  const loses = ({ message }: TraceLine, before?: TraceLine): boolean =>
+    message?.type === 'AppendEntriesRequest' &&
+    before?.state?.role === 'Candidate' &&
+    before.state.currentTerm === message.term
+  t.true(await reaches(['PreVote', 'CheckQuorum'], {}, loses))
+})
