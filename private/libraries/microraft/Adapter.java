@@ -84,7 +84,7 @@ final class Adapter {
             mayDecline.addAll(DECLINED_WITH_CHANGES);
         }
         return fields("ready", true, "implementation", fields("name", "MicroRaft", "version", "0.9"), "options", options,
-                "does", AUTOMATIC, "mayDecline", mayDecline, "accept", ACCEPTED, "can", List.of("crash", "meanwhile", "shorten"));
+                "does", AUTOMATIC, "mayDecline", mayDecline, "accept", ACCEPTED, "can", List.of("anyRole", "crash", "meanwhile", "shorten"));
     }
 
     private static void deleteTraces() throws IOException {

@@ -3,7 +3,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A state machine that keeps a hash of its commands and the last command. Each is one chunk of a snapshot. */
+/** A state machine that keeps a hash of its commands and the last command, and returns the previous one. Each is one chunk of a snapshot. */
 final class Machine implements StateMachine {
     /** The operations other than commands, which are strings. */
     enum Operation { NEW_TERM, READ }
@@ -17,11 +17,12 @@ final class Machine implements StateMachine {
 
     @Override
     public Object runOperation(long index, Object operation) {
+        String previous = executed;
         if (operation instanceof String command) {
             digest = 31 * digest + command.hashCode();
             executed = command;
         }
-        return executed;
+        return previous;
     }
 
     @Override

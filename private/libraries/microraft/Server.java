@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import rafttrace.MicroRaftEncoder;
@@ -72,10 +71,10 @@ final class Server implements RaftNodeExecutor, Transport {
     private int readRound, receivedReadRound;
     /** The commitIndex at the start of the latest read, or 0 once the node has served that read. */
     private long readIndex;
-    /** The IDs of the reads that have begun and been served in this step. */
-    private final List<String> begun = new ArrayList<>(), served = new ArrayList<>();
-    /** The commands whose futures have completed in this step with a definite outcome. */
-    private final List<String> succeeded = new ArrayList<>(), failed = new ArrayList<>();
+    /** The reads that have begun or been answered in this step. */
+    private final List<Object> begun = new ArrayList<>(), served = new ArrayList<>(), refused = new ArrayList<>();
+    /** The commands whose futures have completed in this step. */
+    private final List<Object> succeeded = new ArrayList<>(), failed = new ArrayList<>(), unknown = new ArrayList<>();
 
     Server(String name, List<String> servers, List<String> initialVoters, Network network) {
         this.id = new Network.Id(name);
@@ -87,7 +86,7 @@ final class Server implements RaftNodeExecutor, Transport {
 
     /** Returns the response to an event. */
     Map<String, Object> handle(Adapter.Event event) {
-        List.of(sent, begun, served, succeeded, failed).forEach(List::clear);
+        List.of(sent, begun, served, refused, succeeded, failed, unknown).forEach(List::clear);
         var before = variables();
         if (event.crash() != null) untilCrash = event.crash();
         boolean isHandled = event.message() != null ? receive(event.message()) : act(event.action(), event.args());
@@ -98,8 +97,10 @@ final class Server implements RaftNodeExecutor, Transport {
         var state = variables();
         state.put("log", encoder.tail(1).get("entries"));
         var response = fields("state", state, "sent", sent);
-        if (!begun.isEmpty() || !served.isEmpty()) response.put("reads", fields("begun", begun, "served", served));
-        if (!succeeded.isEmpty() || !failed.isEmpty()) response.put("results", fields("succeeded", succeeded, "failed", failed));
+        if (begun.size() + served.size() + refused.size() > 0)
+            response.put("reads", fields("begun", begun, "served", served, "refused", refused));
+        if (succeeded.size() + failed.size() + unknown.size() > 0)
+            response.put("results", fields("succeeded", succeeded, "failed", failed, "unknown", unknown));
         // A node restores its state machine only when it starts.
         if (node.getStatus() != RaftNodeStatus.INITIAL)
             response.putAll(fields("digest", Integer.toHexString(machine.digest), "executed", machine.executed));
@@ -261,8 +262,9 @@ final class Server implements RaftNodeExecutor, Transport {
         node.replicate(command).whenComplete((result, error) -> {
             // A node that has crashed earlier in this step tells its client nothing.
             if (untilCrash <= 0) return;
-            if (error == null) succeeded.add(command);
+            if (error == null) succeeded.add(fields("command", command, "value", result.getResult()));
             else if (error instanceof NotLeaderException || error instanceof CannotReplicateException) failed.add(command);
+            else unknown.add(command);
         });
     }
 
@@ -279,13 +281,15 @@ final class Server implements RaftNodeExecutor, Transport {
         int round = ++readRound;
         String name = node.state().term() + "." + round;
         readIndex = node.state().commitIndex();
-        CompletableFuture<?> result = node.query(Machine.Operation.READ, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
-        result.thenRun(() -> {
-            served.add(name);
-            if (round == readRound) readIndex = 0;
+        var result = node.query(Machine.Operation.READ, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
+        result.whenComplete((response, error) -> {
+            if (error != null) refused.add(name);
+            else served.add(fields("id", name, "value", response.getResult()));
+            if (error == null && round == readRound) readIndex = 0;
         });
         runTasks();
         if (!result.isCompletedExceptionally()) return begun.add(name);
+        refused.remove(name);
         readRound = Math.max(0, readRound - 1);
         readIndex = earlierIndex;
         return false;
