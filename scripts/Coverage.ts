@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, readdirSync, rmSync } from 'node:fs'
-import { dirname, relative, resolve, sep } from 'node:path'
+import { relative, resolve, sep } from 'node:path'
 import { printLine } from './running/CommandLine.ts'
 
 const METRICS = ['lines', 'functions', 'branches'] as const
@@ -19,11 +19,8 @@ const POOLED = ['check', 'conform', 'fuzz', 'mapping']
 const groupOf = (directory: string): string =>
   POOLED.includes(directory) ? `{${POOLED.join()}}` : directory
 
-/** Returns a file's directory in `src`. The site's scenario language counts toward the simulator. */
-const directoryOf = (file: string): string =>
-  relative('docs/site/scenario', dirname(file)) === ''
-    ? 'sim'
-    : (relative('src', file).split(sep)[0] ?? '')
+/** Returns a file's directory in `src`. */
+const directoryOf = (file: string): string => relative('src', file).split(sep)[0] ?? ''
 
 type FileSummary = Record<(typeof METRICS)[number], { total: number; covered: number }>
 

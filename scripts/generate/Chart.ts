@@ -9,8 +9,8 @@ import {
   type Downtime,
   layOutChart,
 } from '../../src/report/ChartLayout.ts'
-import type { ScenarioResult } from '../../docs/site/scenario/Scenario.ts'
-import type { RunMoment } from '../../docs/site/scenario/Run.ts'
+import type { ScenarioResult } from '../../src/sim/scenario/Scenario.ts'
+import type { RunMoment } from '../../src/sim/scenario/Run.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import type { DiagramEntry } from './Svg.ts'

@@ -1,6 +1,6 @@
 /** Draws a cluster's logs at several points in time, in the style of the paper's Figures 6 to 8. */
 import { type Log, isConfigurationEntry, toEntries } from '../../src/raft/Log.ts'
-import type { Cluster } from '../../docs/site/scenario/Cluster.ts'
+import type { Cluster } from '../../src/sim/scenario/Cluster.ts'
 import { type DiagramEntry, boxesAt, PHONE_WIDTH, svgOf, textAt, widthOf } from './Svg.ts'
 
 export interface Panel {

@@ -1,6 +1,6 @@
 /** Draws the terms of a scenario as bars, in the style of the paper's Figure 5. */
 import type { Term } from '../../src/raft/Scalars.ts'
-import type { ScenarioResult } from '../../docs/site/scenario/Scenario.ts'
+import type { ScenarioResult } from '../../src/sim/scenario/Scenario.ts'
 import { barAt, svgOf, textAt } from './Svg.ts'
 
 const STEP = 22

@@ -1,7 +1,7 @@
 /** Regenerates the narration in the scenario files. Their commands are not generated. */
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { runScenario } from '../../docs/site/scenario/Scenario.ts'
+import { runScenario } from '../../src/sim/scenario/Scenario.ts'
 
 const DIRECTORY = 'traces/scenarios'
 

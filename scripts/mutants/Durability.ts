@@ -12,7 +12,7 @@ import {
 } from '../../src/raft/LeaderElection.ts'
 import { ClientRequest, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
+import { strikableRules } from '../../src/sim/scenario/StrikableRule.ts'
 import { defineMutant } from './Define.ts'
 import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'

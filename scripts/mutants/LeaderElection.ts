@@ -12,7 +12,7 @@ import { type NoParameters, type Received, type Rule, taken } from '../../src/ra
 import type { ServerId } from '../../src/raft/Scalars.ts'
 import type { Constants } from '../../src/raft/Constants.ts'
 import { forEachPeer, type Role, type Server } from '../../src/raft/Server.ts'
-import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
+import { strikableRules } from '../../src/sim/scenario/StrikableRule.ts'
 import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
 import { mapStep, isHalf, mapArgument, onlyIf, withRole } from './Patch.ts'

@@ -10,7 +10,7 @@ import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.
 import type { Server } from '../../src/raft/Server.ts'
 import { persist } from '../../src/raft/Effect.ts'
 import { isSome } from 'fp-ts/lib/Option.js'
-import { strikableRules } from '../../docs/site/scenario/StrikableRule.ts'
+import { strikableRules } from '../../src/sim/scenario/StrikableRule.ts'
 import { defineMutant } from './Define.ts'
 import type { Mutant } from './Mutant.ts'
 import {

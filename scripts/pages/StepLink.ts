@@ -1,6 +1,6 @@
 /** Links a lesson to the step at which a scenario takes an action. */
 import * as E from 'fp-ts/lib/Either.js'
-import { play, type RunMoment } from '../../docs/site/scenario/Run.ts'
+import { play, type RunMoment } from '../../src/sim/scenario/Run.ts'
 import { optionNamesOf } from '../../docs/site/worker/SpecializedRaft.ts'
 
 /** The commands for the network's actions, which do not appear in a trace. */

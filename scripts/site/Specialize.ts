@@ -12,7 +12,7 @@ import { basename, join } from 'node:path'
 import { runOf } from '../../docs/site/playground/Address.ts'
 import { counterexampleOf } from '../../docs/site/playground/Counterexample.ts'
 import { goals } from '../../docs/site/playground/Goal.ts'
-import type { ScenarioRun } from '../../docs/site/scenario/Run.ts'
+import type { ScenarioRun } from '../../src/sim/scenario/Run.ts'
 import {
   optionNamesOf,
   specializedFileOf,

@@ -8,7 +8,7 @@ import { readUnits, type SyntaxNode } from '../../scripts/generate/fold/Tree.ts'
 import { hasRule } from '../../src/mapping/Correspondence.ts'
 import { type Rules, runRule } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { play } from '../../docs/site/scenario/Run.ts'
+import { play } from '../../src/sim/scenario/Run.ts'
 import type { Grammar } from '../../src/tla/Tla.ts'
 
 const shapeOf = ({ type, tokens, children }: SyntaxNode): string =>

@@ -9,7 +9,7 @@ import { hrefOf } from '../../scripts/site/Links.ts'
 import { actionBlocks } from '../../scripts/site/SideBySide.ts'
 import { hasRule } from '../../src/mapping/Correspondence.ts'
 import { runRule } from '../../src/raft/Actions.ts'
-import type { RunMoment } from '../../docs/site/scenario/Run.ts'
+import type { RunMoment } from '../../src/sim/scenario/Run.ts'
 import { boundNames } from '../../src/mapping/Correspondence.ts'
 import { LESSONS } from './Sections.ts'
 

@@ -18,7 +18,7 @@ test('the core must be fully covered', (t) => {
 test('every other directory needs 90% over all of its files', (t) => {
   const summary = {
     'src/sim/A.ts': withBranches(80),
-    'docs/site/scenario/B.ts': withBranches(100),
+    'src/sim/scenario/B.ts': withBranches(100),
     'src/cli/C.ts': withBranches(89),
   }
   t.deepEqual(shortfalls(summary, ['sim', 'cli']), [

@@ -16,7 +16,7 @@ import {
   type ScenarioProblem,
   scenarioOf,
   upTo,
-} from '../scenario/Run.ts'
+} from '../../../src/sim/scenario/Run.ts'
 import { counterexampleOf, isActionMoment } from './Counterexample.ts'
 
 const COUNTEREXAMPLE = /^(break\/\w+)(?:@(\d+))?(?:;(.*))?$/

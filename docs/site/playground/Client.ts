@@ -1,9 +1,9 @@
 /** Derives the client's view of a run: the commands that it submitted, and the responses. */
 import { toEntries } from '../../../src/raft/Log.ts'
 import type { Command, ServerId } from '../../../src/raft/Scalars.ts'
-import { parseCommand } from '../scenario/Command.ts'
-import type { Node } from '../scenario/Node.ts'
-import type { RunMoment } from '../scenario/Run.ts'
+import { parseCommand } from '../../../src/sim/scenario/Command.ts'
+import type { Node } from '../../../src/sim/scenario/Node.ts'
+import type { RunMoment } from '../../../src/sim/scenario/Run.ts'
 
 interface Result {
   /** `unknown` means that the client will never learn whether the command took effect. */

@@ -9,9 +9,9 @@ import type { Index, ServerId, Term } from '../../../src/raft/Scalars.ts'
 import type { Constants } from '../../../src/raft/Constants.ts'
 import type { Server } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import type { Cluster } from '../scenario/Cluster.ts'
-import type { Partition } from '../scenario/Partition.ts'
-import { showMessage } from '../../../src/report/RaftValues.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
+import type { Partition } from '../../../src/sim/scenario/Partition.ts'
+import { showMessage } from '../../../src/trace/RaftValues.ts'
 import { type Flight, timeoutFractionLeft, visibleMessagesAt } from './Timeline.ts'
 import {
   type DisplayEntry,

@@ -17,17 +17,17 @@ import type { Message } from '../../../src/raft/Message.ts'
 import type { Step } from '../../../src/raft/Rule.ts'
 import type { ServerId } from '../../../src/raft/Scalars.ts'
 import { constantsOf, type Server } from '../../../src/raft/Server.ts'
-import { PROPERTIES } from '../scenario/Figure3.ts'
-import { narrate } from '../scenario/narrate.ts'
+import { PROPERTIES } from '../../../src/sim/scenario/Figure3.ts'
+import { narrate } from '../../../src/sim/scenario/narrate.ts'
 import {
   firstMoment,
   lastOf,
   type RunMoment,
   momentAfter,
   type ScenarioRun,
-} from '../scenario/Run.ts'
-import { showMessage } from '../../../src/report/RaftValues.ts'
-import type { Cluster } from '../scenario/Cluster.ts'
+} from '../../../src/sim/scenario/Run.ts'
+import { showMessage } from '../../../src/trace/RaftValues.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import { sentIn } from '../../../src/trace/Observe.ts'
 
 /** The first line of a counterexample file. `breaks` is the name of the violated property. */

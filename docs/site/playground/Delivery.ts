@@ -1,6 +1,6 @@
 /** Tells which message a step of a run delivers or loses. */
 import type { Message } from '../../../src/raft/Message.ts'
-import type { RunMoment, ScenarioRun } from '../scenario/Run.ts'
+import type { RunMoment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 
 /** Returns true if the step drops a message, or loses one to a partition or a crashed server. */
 export const losesMessage = ({ command, narration: [opening = ''] }: RunMoment): boolean =>

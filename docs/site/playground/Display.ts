@@ -11,9 +11,9 @@ import {
 import type { Message } from '../../../src/raft/Message.ts'
 import type { ServerId, Term } from '../../../src/raft/Scalars.ts'
 import type { Role, Server } from '../../../src/raft/Server.ts'
-import type { Cluster } from '../scenario/Cluster.ts'
-import type { Node } from '../scenario/Node.ts'
-import type { RunMoment } from '../scenario/Run.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
+import type { Node } from '../../../src/sim/scenario/Node.ts'
+import type { RunMoment } from '../../../src/sim/scenario/Run.ts'
 
 /** The number of term colors in playground.css. Higher terms reuse the colors. */
 const TERM_COLORS = 8

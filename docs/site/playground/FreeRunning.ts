@@ -2,9 +2,9 @@
 import { type Either, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { mayCampaign } from '../../../src/raft/LeaderElection.ts'
 import type { Server } from '../../../src/raft/Server.ts'
-import type { Cluster } from '../scenario/Cluster.ts'
-import { crosses } from '../scenario/Partition.ts'
-import { lastOf, runCommand, type ScenarioRun } from '../scenario/Run.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
+import { crosses } from '../../../src/sim/scenario/Partition.ts'
+import { lastOf, runCommand, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 import { leaderAmong, runningServers } from './Display.ts'
 import { electionTimeoutMs } from './Timeline.ts'
 

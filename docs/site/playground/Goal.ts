@@ -1,7 +1,7 @@
 /**
  * The exercises embedded in the documentation. Each has a starting scenario and a goal to reach.
  */
-import { type RunMoment, type ScenarioRun, upTo } from '../scenario/Run.ts'
+import { type RunMoment, type ScenarioRun, upTo } from '../../../src/sim/scenario/Run.ts'
 import {
   anyViolation,
   deposedRead,

@@ -10,8 +10,8 @@
  * The address `tour 3 hello` stands for the tour with three tasks done and the visitor's words.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeValue, encodeValue } from '../scenario/Command.ts'
-import type { ScenarioRun } from '../scenario/Run.ts'
+import { decodeValue, encodeValue } from '../../../src/sim/scenario/Command.ts'
+import type { ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 import { addressOf, runAt, type ScenarioLoader } from './Address.ts'
 import { momentIndexOf, type Player, playerOf, resume, seek, settledRunOf } from './Player.ts'
 import { stepActions } from './StepActions.ts'

@@ -3,7 +3,7 @@ import { isJoint } from '../../../src/raft/Configuration.ts'
 import { isConfigurationEntry, toEntries } from '../../../src/raft/Log.ts'
 import type { Index, ServerId } from '../../../src/raft/Scalars.ts'
 import type { Server } from '../../../src/raft/Server.ts'
-import type { Cluster } from '../scenario/Cluster.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import { leaderOf } from './Display.ts'
 
 /** A set of voters from which the leader needs a majority. */

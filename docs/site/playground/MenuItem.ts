@@ -6,10 +6,10 @@ import type { Message } from '../../../src/raft/Message.ts'
 import type { ServerId } from '../../../src/raft/Scalars.ts'
 import type { Options } from '../../../src/raft/Constants.ts'
 import { leaderOf } from './Display.ts'
-import { parseCommand } from '../scenario/Command.ts'
-import { select, type Cluster } from '../scenario/Cluster.ts'
+import { parseCommand } from '../../../src/sim/scenario/Command.ts'
+import { select, type Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import { runCommand, lastOf, type ScenarioRun } from '../scenario/Run.ts'
+import { runCommand, lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 
 export interface MenuItem {
   readonly name: string

@@ -1,5 +1,5 @@
 /** The messages that the playground shows above everything else. */
-import { lastOf, type ScenarioRun } from '../scenario/Run.ts'
+import { lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 import { isActionMoment } from './Counterexample.ts'
 import { hasLaterSteps, momentIndexOf, type Player } from './Player.ts'
 

@@ -3,7 +3,13 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
 import { automaticStep } from './FreeRunning.ts'
 import { endTimeMs, type Timeline, timelineOf, FLIGHT_MS, momentIndexAt } from './Timeline.ts'
-import { runCommand, lastOf, type RunMoment, type ScenarioRun, upTo } from '../scenario/Run.ts'
+import {
+  runCommand,
+  lastOf,
+  type RunMoment,
+  type ScenarioRun,
+  upTo,
+} from '../../../src/sim/scenario/Run.ts'
 
 export interface Player {
   readonly run: ScenarioRun

@@ -3,7 +3,7 @@ import type { BoundAction } from '../../../src/mapping/Correspondence.ts'
 import type { Label } from '../../../src/raft/Actions.ts'
 import type { ServerId } from '../../../src/raft/Scalars.ts'
 import type { Server } from '../../../src/raft/Server.ts'
-import type { RunMoment } from '../scenario/Run.ts'
+import type { RunMoment } from '../../../src/sim/scenario/Run.ts'
 import { actionsBetween, type AttemptedAction, attemptIn } from './AttemptedAction.ts'
 import { isActionMoment } from './Counterexample.ts'
 

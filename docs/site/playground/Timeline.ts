@@ -5,9 +5,9 @@
  */
 import type { Message } from '../../../src/raft/Message.ts'
 import type { ServerId } from '../../../src/raft/Scalars.ts'
-import type { Cluster } from '../scenario/Cluster.ts'
-import { crosses } from '../scenario/Partition.ts'
-import type { RunMoment, ScenarioRun } from '../scenario/Run.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
+import { crosses } from '../../../src/sim/scenario/Partition.ts'
+import type { RunMoment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 
 /** The travel time of a message that is not delayed. */
 export const FLIGHT_MS = 800

@@ -3,8 +3,8 @@
  * lose a committed entry, then disables the election restriction (§5.4.1) and succeeds.
  */
 import type { ServerId } from '../../../src/raft/Scalars.ts'
-import { encodeValue, parseCommand } from '../scenario/Command.ts'
-import { upTo } from '../scenario/Run.ts'
+import { encodeValue, parseCommand } from '../../../src/sim/scenario/Command.ts'
+import { upTo } from '../../../src/sim/scenario/Run.ts'
 import { runOf } from './Address.ts'
 import { leaderOf } from './Display.ts'
 import {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
-import { runScenario } from '../../../docs/site/scenario/Scenario.ts'
+import { runScenario } from '../../../src/sim/scenario/Scenario.ts'
 import { headerText, lineText } from '../../../src/trace/Write.ts'
 import { specIo } from '../specIo.ts'
 

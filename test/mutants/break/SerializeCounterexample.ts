@@ -28,7 +28,7 @@ import {
 import { mappingOf } from '../../../src/mapping/ReadValue.ts'
 import type { Label as Rule } from '../../../src/raft/Actions.ts'
 import { toEntries } from '../../../src/raft/Log.ts'
-import { newCluster, type Cluster } from '../../../docs/site/scenario/Cluster.ts'
+import { newCluster, type Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import { items, labelOf, type SequenceValue, show } from '../../../src/tla/Embedding.ts'
 import type { ActionLabel, CompiledSpec, Value } from '../../../src/tla/Tla.ts'
 import { sentIn } from '../../../src/trace/Observe.ts'

@@ -6,8 +6,8 @@ import {
 } from '../../mutants/break/SerializeCounterexample.ts'
 import { addressOf, runAt } from '../../../docs/site/playground/Address.ts'
 import { pages } from '../../../scripts/pages.ts'
-import { PROPERTIES, observeStep } from '../../../docs/site/scenario/Figure3.ts'
-import { lastOf, type ScenarioRun } from '../../../docs/site/scenario/Run.ts'
+import { PROPERTIES, observeStep } from '../../../src/sim/scenario/Figure3.ts'
+import { lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 import { specMutants } from '../../mutants/Spec.ts'
 import { slowTest } from '../../Sweep.ts'
 

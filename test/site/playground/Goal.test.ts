@@ -19,7 +19,7 @@ import {
   runFreely,
   seek,
 } from '../../../docs/site/playground/Player.ts'
-import { runCommand, lastOf, type ScenarioRun, upTo } from '../../../docs/site/scenario/Run.ts'
+import { runCommand, lastOf, type ScenarioRun, upTo } from '../../../src/sim/scenario/Run.ts'
 import { PACKAGE_ROOT } from '../../../src/cli/io/PackagePaths.ts'
 
 const loadScenario = (name: string): Promise<string | undefined> => {

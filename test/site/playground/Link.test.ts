@@ -9,7 +9,7 @@ import {
   seek,
 } from '../../../docs/site/playground/Player.ts'
 import { healthyCluster, newTour, performNextTask } from '../../../docs/site/playground/Tour.ts'
-import { encodeValue } from '../../../docs/site/scenario/Command.ts'
+import { encodeValue } from '../../../src/sim/scenario/Command.ts'
 import { after, load, open, playFor } from './playerFor.ts'
 
 const linkTo = (player: Player): string => linkOf({ player, tour: null, action: null, source: '' })

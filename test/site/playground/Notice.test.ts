@@ -2,8 +2,8 @@ import test from 'ava'
 import { bugNoticeOf, commandNoticeOf } from '../../../docs/site/playground/Notice.ts'
 import { momentIndexOf, type Player } from '../../../docs/site/playground/Player.ts'
 import { healthyCluster } from '../../../docs/site/playground/Tour.ts'
-import { lastOf } from '../../../docs/site/scenario/Run.ts'
-import { strikableRules } from '../../../docs/site/scenario/StrikableRule.ts'
+import { lastOf } from '../../../src/sim/scenario/Run.ts'
+import { strikableRules } from '../../../src/sim/scenario/StrikableRule.ts'
 import { after, open } from './playerFor.ts'
 
 const noticeAfter = (before: Player, command: string) =>

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { addressedLeaderOf, partitionHintOf } from '../../../docs/site/playground/PartitionGuide.ts'
-import { lastOf } from '../../../docs/site/scenario/Run.ts'
+import { lastOf } from '../../../src/sim/scenario/Run.ts'
 import { playerFor } from './playerFor.ts'
 
 const runAfter = (...commands: readonly string[]) =>

@@ -21,7 +21,7 @@ import {
   commentOf,
   displayedPassageOf,
 } from '../../../docs/site/playground/Player.ts'
-import { lastOf } from '../../../docs/site/scenario/Run.ts'
+import { lastOf } from '../../../src/sim/scenario/Run.ts'
 import { after, atEnd, playerFor, playFor } from './playerFor.ts'
 
 const leaders = (player: Player): readonly string[] =>

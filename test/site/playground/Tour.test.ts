@@ -10,7 +10,7 @@ import {
   type Tour,
   performByCommand,
 } from '../../../docs/site/playground/Tour.ts'
-import { showLog } from '../../../src/report/RaftValues.ts'
+import { showLog } from '../../../src/trace/RaftValues.ts'
 
 const playedToEnd = (tour: Tour): Tour => ({
   ...tour,

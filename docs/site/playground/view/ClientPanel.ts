@@ -1,7 +1,7 @@
 /** The client: a form that submits a command to a server, and the results, newest first. */
 import { h, nextTick, type VNode } from 'vue'
-import type { Cluster } from '../../scenario/Cluster.ts'
-import { encodeValue } from '../../scenario/Command.ts'
+import type { Cluster } from '../../../../src/sim/scenario/Cluster.ts'
+import { encodeValue } from '../../../../src/sim/scenario/Command.ts'
 import { type ClientSubmission, submissionsOf, unusedCommand } from '../Client.ts'
 import { leaderOf, runningServers } from '../Display.ts'
 import { addressedLeaderOf } from '../PartitionGuide.ts'

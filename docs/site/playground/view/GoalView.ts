@@ -1,6 +1,6 @@
 /** An interactive exercise embedded in a documentation page. */
 import { computed, defineComponent, h, shallowRef, type VNode, watch } from 'vue'
-import { upTo } from '../../scenario/Run.ts'
+import { upTo } from '../../../../src/sim/scenario/Run.ts'
 import { runAt } from '../Address.ts'
 import {
   advanceToGoal,

@@ -1,11 +1,11 @@
 /** The popover menu for the selected server or message. */
 import { h, type VNode } from 'vue'
-import { showMessage } from '../../../../src/report/RaftValues.ts'
+import { showMessage } from '../../../../src/trace/RaftValues.ts'
 import { type MenuItem, messageMenuItems, serverMenuItems } from '../MenuItem.ts'
 import { unusedCommand } from '../Client.ts'
 import { roleOf, showRole } from '../Display.ts'
 import { momentOf, playedRunOf, type Player } from '../Player.ts'
-import { encodeValue } from '../../scenario/Command.ts'
+import { encodeValue } from '../../../../src/sim/scenario/Command.ts'
 import { type Controls, errorIn, type Selectable } from './useControls.ts'
 import { wordForm } from './wordForm.ts'
 

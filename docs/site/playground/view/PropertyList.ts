@@ -1,6 +1,6 @@
 /** Shows whether each safety property in Figure 3 holds, and any other that a bug has violated. */
 import { h, type VNode } from 'vue'
-import { PROPERTIES } from '../../scenario/Figure3.ts'
+import { PROPERTIES } from '../../../../src/sim/scenario/Figure3.ts'
 import { isActionMoment } from '../Counterexample.ts'
 import { momentOf, type Player } from '../Player.ts'
 

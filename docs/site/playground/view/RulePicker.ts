@@ -4,7 +4,7 @@ import {
   isStrikableRuleName,
   type StrikableRuleName,
   strikableRules,
-} from '../../scenario/StrikableRule.ts'
+} from '../../../../src/sim/scenario/StrikableRule.ts'
 import { picker } from './picker.ts'
 
 /** Renders a drop-down list of the rules, and a button that calls `disable` with the chosen rule. */

@@ -1,6 +1,6 @@
 /** The guided tour's header: its captions, and any controls that are not attached to a server. */
 import { h, type VNode } from 'vue'
-import { strikableRules } from '../../scenario/StrikableRule.ts'
+import { strikableRules } from '../../../../src/sim/scenario/StrikableRule.ts'
 import { momentOf } from '../Player.ts'
 import { isWaiting, nextTask, captionsOf, TOUR_RULE, type Tour } from '../Tour.ts'
 import { pageUrl } from './pageUrl.ts'

@@ -6,7 +6,7 @@ import {
   counterexampleOf,
   isActionMoment,
 } from '../../../../docs/site/playground/Counterexample.ts'
-import { runScenario } from '../../../../docs/site/scenario/Scenario.ts'
+import { runScenario } from '../../../../src/sim/scenario/Scenario.ts'
 import type { Constants } from '../../../../src/raft/Constants.ts'
 import { optionsNamed, type Server } from '../../../../src/raft/Server.ts'
 import { configurationOf } from '../../../../src/raft/ServerConfiguration.ts'

@@ -4,8 +4,8 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map } from 'fp-ts/lib/Either.js'
-import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { headerWith } from '../../../src/trace/Observe.ts'
+import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import { headerWith } from '../../trace/Observe.ts'
 import { lastOf, play, type ScenarioRun, type ScenarioProblem } from './Run.ts'
 import { type CommandLine, parseScript, printCommands } from './Script.ts'
 

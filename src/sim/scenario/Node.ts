@@ -4,28 +4,22 @@
  * timeouts, snapshots and write completions, and every message that the core sends enters the network.
  */
 import { none } from 'fp-ts/lib/Option.js'
-import { noPeers } from '../../../src/host/FlowControl.ts'
-import { defaultTuning, type HostSettings, type Moment } from '../../../src/host/HostSettings.ts'
-import {
-  advance,
-  dispatch,
-  type Host,
-  type HostOutcome,
-  startHost,
-} from '../../../src/host/HostState.ts'
-import type { HostStep } from '../../../src/host/HostStep.ts'
-import { type IoEffect, operationsOf } from '../../../src/host/Outbox.ts'
-import { withRules } from '../../../src/host/ReplacedRules.ts'
-import { type HostResult, outcomeUnknown } from '../../../src/host/Requests.ts'
-import type { Rules } from '../../../src/raft/Actions.ts'
-import { afterCrash, afterWrite, diskAfter, emptyDisk } from '../../../src/raft/Disk.ts'
-import type { Event } from '../../../src/raft/Event.ts'
-import type { Message } from '../../../src/raft/Message.ts'
-import { defaultPolicy } from '../../../src/raft/Policy.ts'
-import type { ServerId } from '../../../src/raft/Scalars.ts'
-import type { Constants } from '../../../src/raft/Constants.ts'
-import type { Disk, Server } from '../../../src/raft/Server.ts'
-import { effectsBeforeCrash } from '../../../src/sim/Crash.ts'
+import { noPeers } from '../../host/FlowControl.ts'
+import { defaultTuning, type HostSettings, type Moment } from '../../host/HostSettings.ts'
+import { advance, dispatch, type Host, type HostOutcome, startHost } from '../../host/HostState.ts'
+import type { HostStep } from '../../host/HostStep.ts'
+import { type IoEffect, operationsOf } from '../../host/Outbox.ts'
+import { withRules } from '../../host/ReplacedRules.ts'
+import { type HostResult, outcomeUnknown } from '../../host/Requests.ts'
+import type { Rules } from '../../raft/Actions.ts'
+import { afterCrash, afterWrite, diskAfter, emptyDisk } from '../../raft/Disk.ts'
+import type { Event } from '../../raft/Event.ts'
+import type { Message } from '../../raft/Message.ts'
+import { defaultPolicy } from '../../raft/Policy.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
+import type { Constants } from '../../raft/Constants.ts'
+import type { Disk, Server } from '../../raft/Server.ts'
+import { effectsBeforeCrash } from '../Crash.ts'
 import type { CrashPoint } from './Command.ts'
 import { type StrikableRuleName, strikableRules } from './StrikableRule.ts'
 

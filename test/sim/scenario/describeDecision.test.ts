@@ -4,7 +4,7 @@ import { fromEntries } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import { constantsOf, forEachPeer, type Server } from '../../../src/raft/Server.ts'
 import { step } from '../../../src/raft/step.ts'
-import { describeDecision } from '../../../docs/site/scenario/describeDecision.ts'
+import { describeDecision } from '../../../src/sim/scenario/describeDecision.ts'
 import { sentIn } from '../../../src/trace/Observe.ts'
 import { leaderRole } from '../../raft/Fixtures.ts'
 

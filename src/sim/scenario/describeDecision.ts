@@ -1,5 +1,5 @@
 /** Explains how a server decided on a request, for the narration of a scenario. */
-import { entryAt, type Log, lastTerm } from '../../../src/raft/Log.ts'
+import { entryAt, type Log, lastTerm } from '../../raft/Log.ts'
 import type {
   AppendEntriesRequest,
   InstallSnapshotRequest,
@@ -7,12 +7,12 @@ import type {
   Message,
   PreVoteRequest,
   RequestVoteRequest,
-} from '../../../src/raft/Message.ts'
-import type { Constants } from '../../../src/raft/Constants.ts'
-import type { Server } from '../../../src/raft/Server.ts'
-import { hearsFromLeader } from '../../../src/raft/Terms.ts'
-import { mayCampaign, upToDate } from '../../../src/raft/LeaderElection.ts'
-import { showLastEntry } from '../../../src/report/RaftValues.ts'
+} from '../../raft/Message.ts'
+import type { Constants } from '../../raft/Constants.ts'
+import type { Server } from '../../raft/Server.ts'
+import { hearsFromLeader } from '../../raft/Terms.ts'
+import { mayCampaign, upToDate } from '../../raft/LeaderElection.ts'
+import { showLastEntry } from '../../trace/RaftValues.ts'
 
 const moreUpToDate = (log: Log): string =>
   `its own log is more up-to-date (${showLastEntry(log.length, lastTerm(log))})`

@@ -1,12 +1,8 @@
 /** Narrates the effects of a step on client sessions. */
-import type { Index } from '../../../src/raft/Scalars.ts'
-import type { Json } from '../../../src/raft/EncodedMachine.ts'
+import type { Index } from '../../raft/Scalars.ts'
+import type { Json } from '../../raft/EncodedMachine.ts'
 import type { NarratedStep } from './NarratedStep.ts'
-import {
-  isRegistration,
-  isSessionRequest,
-  type SessionRequestEntry,
-} from '../../../src/raft/Log.ts'
+import { isRegistration, isSessionRequest, type SessionRequestEntry } from '../../raft/Log.ts'
 
 const describeRequest = (
   { clientId, sequenceNum, value }: SessionRequestEntry,

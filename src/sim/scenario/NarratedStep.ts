@@ -1,9 +1,9 @@
 /** The input of the functions that describe a step in English. */
-import type { Effect } from '../../../src/raft/Effect.ts'
-import type { Label } from '../../../src/raft/Actions.ts'
-import type { Message } from '../../../src/raft/Message.ts'
-import type { Constants } from '../../../src/raft/Constants.ts'
-import type { Server } from '../../../src/raft/Server.ts'
+import type { Effect } from '../../raft/Effect.ts'
+import type { Label } from '../../raft/Actions.ts'
+import type { Message } from '../../raft/Message.ts'
+import type { Constants } from '../../raft/Constants.ts'
+import type { Server } from '../../raft/Server.ts'
 
 /** A step to narrate. If the server crashed, this is only the part that took effect. */
 export interface NarratedStep {

@@ -1,13 +1,13 @@
 /** The commands of a scenario file, and their parser. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import type { Event } from '../../../src/raft/Event.ts'
-import type { Command as RaftCommand, ServerId } from '../../../src/raft/Scalars.ts'
-import type { Constants } from '../../../src/raft/Constants.ts'
-import { constantsOf } from '../../../src/raft/Server.ts'
-import type { Message } from '../../../src/raft/Message.ts'
-import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
-import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
+import type { Event } from '../../raft/Event.ts'
+import type { Command as RaftCommand, ServerId } from '../../raft/Scalars.ts'
+import type { Constants } from '../../raft/Constants.ts'
+import { constantsOf } from '../../raft/Server.ts'
+import type { Message } from '../../raft/Message.ts'
+import { findOptionConflict } from '../../raft/OptionConflicts.ts'
+import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { isStrikableRuleName, type StrikableRuleName, strikableRules } from './StrikableRule.ts'
 
 /** The point within a step at which a server crashes. */

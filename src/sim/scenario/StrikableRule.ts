@@ -1,11 +1,11 @@
 /** The safety rules that the `strike` command can disable, to show why Raft needs each one. */
 import { map } from 'fp-ts/lib/Option.js'
-import type { Rules } from '../../../src/raft/Actions.ts'
-import { AdvanceCommitIndex } from '../../../src/raft/Commitment.ts'
-import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
-import { termAt } from '../../../src/raft/Log.ts'
-import { HandleAppendEntriesRequest } from '../../../src/raft/LogReplication.ts'
-import type { Step } from '../../../src/raft/Rule.ts'
+import type { Rules } from '../../raft/Actions.ts'
+import { AdvanceCommitIndex } from '../../raft/Commitment.ts'
+import { HandleRequestVoteRequest } from '../../raft/LeaderElection.ts'
+import { termAt } from '../../raft/Log.ts'
+import { HandleAppendEntriesRequest } from '../../raft/LogReplication.ts'
+import type { Step } from '../../raft/Rule.ts'
 
 export interface StrikableRule {
   /** The start of the sentence that states the rule. `condition` completes the sentence. */

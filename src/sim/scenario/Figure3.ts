@@ -10,9 +10,9 @@ import {
   type Log,
   sameEntry,
   slice,
-} from '../../../src/raft/Log.ts'
-import type { ServerId, Term } from '../../../src/raft/Scalars.ts'
-import type { Server } from '../../../src/raft/Server.ts'
+} from '../../raft/Log.ts'
+import type { ServerId, Term } from '../../raft/Scalars.ts'
+import type { Server } from '../../raft/Server.ts'
 
 /** The safety properties, under their names in Figure 3. */
 export const PROPERTIES = [

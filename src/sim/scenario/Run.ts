@@ -5,9 +5,9 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import type { Message } from '../../../src/raft/Message.ts'
-import type { Constants } from '../../../src/raft/Constants.ts'
-import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
+import type { Message } from '../../raft/Message.ts'
+import type { Constants } from '../../raft/Constants.ts'
+import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { emptyHistory, type SafetyHistory, type SafetyProperty, observeStep } from './Figure3.ts'
 import { type ScenarioCommand, parseCommand } from './Command.ts'
 import { parseScript } from './Script.ts'

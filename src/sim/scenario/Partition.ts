@@ -1,6 +1,6 @@
 /** A network partition, which splits a scenario's servers into two sides. */
-import type { ServerId } from '../../../src/raft/Scalars.ts'
-import { showServers } from '../../../src/report/RaftValues.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
+import { showServers } from '../../trace/RaftValues.ts'
 
 /** The servers that are cut off from all the others. Empty if the network is connected. */
 export type Partition = readonly ServerId[]

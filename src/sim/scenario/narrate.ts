@@ -4,16 +4,16 @@ import {
   isJoint,
   isVoter,
   sameConfiguration,
-} from '../../../src/raft/Configuration.ts'
-import { type Effect, logChangeOf } from '../../../src/raft/Effect.ts'
-import type { Label } from '../../../src/raft/Actions.ts'
-import { latestConfigurationIndex, type Log, slice, termAt } from '../../../src/raft/Log.ts'
-import type { Message } from '../../../src/raft/Message.ts'
-import type { ServerId } from '../../../src/raft/Scalars.ts'
-import { follower, type Leader, type Server } from '../../../src/raft/Server.ts'
-import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import { durableIndex } from '../../../src/raft/Storage.ts'
-import { sentIn } from '../../../src/trace/Observe.ts'
+} from '../../raft/Configuration.ts'
+import { type Effect, logChangeOf } from '../../raft/Effect.ts'
+import type { Label } from '../../raft/Actions.ts'
+import { latestConfigurationIndex, type Log, slice, termAt } from '../../raft/Log.ts'
+import type { Message } from '../../raft/Message.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
+import { follower, type Leader, type Server } from '../../raft/Server.ts'
+import { configurationOf } from '../../raft/ServerConfiguration.ts'
+import { durableIndex } from '../../raft/Storage.ts'
+import { sentIn } from '../../trace/Observe.ts'
 import { describeDecision } from './describeDecision.ts'
 import { narrateReads } from './narrateReads.ts'
 import { narrateSessions } from './narrateSessions.ts'
@@ -23,7 +23,7 @@ import {
   showConfiguration,
   showMessage,
   showEntriesAt,
-} from '../../../src/report/RaftValues.ts'
+} from '../../trace/RaftValues.ts'
 import type { NarratedStep } from './NarratedStep.ts'
 
 const tookAction = ({ labels }: NarratedStep, action: Label['action']): boolean =>

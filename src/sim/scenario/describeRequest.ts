@@ -1,6 +1,6 @@
-import type { ServerId } from '../../../src/raft/Scalars.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
 import type { LeaderRequest } from './Command.ts'
-import { showServers } from '../../../src/report/RaftValues.ts'
+import { showServers } from '../../trace/RaftValues.ts'
 
 /** Returns the first line of the narration of a request to server `id`. */
 export const describeRequest = (id: ServerId, request: LeaderRequest): string => {

@@ -5,13 +5,13 @@ import {
   sameServers,
   serverSet,
   withoutServers,
-} from '../../../src/raft/Configuration.ts'
-import type { Event } from '../../../src/raft/Event.ts'
-import { hasCaughtUp, latestIsCommitted, mayChange } from '../../../src/raft/Membership.ts'
-import type { ServerId } from '../../../src/raft/Scalars.ts'
-import type { Constants } from '../../../src/raft/Constants.ts'
-import type { Leader, Server } from '../../../src/raft/Server.ts'
-import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
+} from '../../raft/Configuration.ts'
+import type { Event } from '../../raft/Event.ts'
+import { hasCaughtUp, latestIsCommitted, mayChange } from '../../raft/Membership.ts'
+import type { ServerId } from '../../raft/Scalars.ts'
+import type { Constants } from '../../raft/Constants.ts'
+import type { Leader, Server } from '../../raft/Server.ts'
+import { configurationOf } from '../../raft/ServerConfiguration.ts'
 
 const unlessLeader = ({ id, role }: Server): string | null =>
   role._tag === 'Leader' ? null : `${id} is not the leader`
