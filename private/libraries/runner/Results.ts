@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
-import type { GalleryBug } from '../../../src/fuzz/gallery/GalleryBug.ts'
+import { type GalleryBug, lacksCapability } from '../../../src/fuzz/gallery/GalleryBug.ts'
+import { NO_VALUES } from '../../../src/fuzz/gallery/Requests.ts'
 import { NO_RESULTS } from '../../../src/fuzz/gallery/Results.ts'
 import { isExplained } from './Attribution.ts'
 import type { Library, LibraryFeature } from './Library.ts'
@@ -23,9 +24,17 @@ export const savedResultsOf = (library: Library): LibraryResults =>
 
 export const hasResult = (outcome = ''): boolean => /^(not )?affected$/.test(outcome)
 
+/** The reasons for which a test does not run unless a harness reports more about its clients. */
+const NEEDS_MORE_FROM_HARNESS: readonly string[] = [
+  NO_RESULTS,
+  NO_VALUES,
+  lacksCapability('answers'),
+  lacksCapability('anyRole'),
+]
+
 /** Returns true if a gallery test has a result, or needs nothing that the library or its harness lacks. */
 const isApplicable = ({ lacks, alwaysUses = {} }: Library, test: GalleryBug, outcome = '') => {
-  if (outcome === NO_RESULTS) return false
+  if (NEEDS_MORE_FROM_HARNESS.includes(outcome)) return false
   const { name, optionSets = [[]], excludedOption } = test
   const needs: readonly LibraryFeature[] = [
     ...(name.startsWith('Chunk') ? (['chunks'] as const) : []),

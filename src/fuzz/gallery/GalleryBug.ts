@@ -91,6 +91,9 @@ const requiredAutomaticActions = (options: readonly OptionName[]): readonly Acti
   ...(options.includes('ReadIndex') ? (['ServeRead'] as const) : []),
 ]
 
+export const lacksCapability = (name: AdapterCapability): string =>
+  `the test needs the "${name}" capability, but the adapter does not list it in "can"`
+
 /** Starts a cluster for the bug's run. Aborts the run if the adapter lacks a required feature. */
 const startCluster = async (
   bug: GalleryBug,
@@ -118,11 +121,7 @@ const startCluster = async (
         !options.includes(excludedOption),
         `the test needs ${excludedOption} to be disabled, but the adapter enables it`,
       )
-    if (needs)
-      assume(
-        can.includes(needs),
-        `the test needs the "${needs}" capability, but the adapter does not list it in "can"`,
-      )
+    if (needs) assume(can.includes(needs), lacksCapability(needs))
     for (const action of requiredAutomaticActions(wanted))
       assume(
         does.includes(action),

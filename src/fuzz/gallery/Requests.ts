@@ -31,6 +31,9 @@ import {
   sendHeartbeat,
 } from './Steps.ts'
 
+export const NO_VALUES =
+  'the test needs the values that clients get, but the adapter does not report them'
+
 const withReadsIfAny = { optionSets: [['ReadIndex'], []] } as const
 
 const hasSucceeded = (c: GalleryCluster, { args }: AdapterInput): boolean =>
@@ -194,10 +197,7 @@ export const requestBugs: readonly GalleryBug[] = [
           return log.length === 0 ? [] : it.value === log.at(-1)
         }),
       ])
-      assume(
-        verdicts.length > 0,
-        'the test needs the values that clients get, but the adapter does not report them',
-      )
+      assume(verdicts.length > 0, NO_VALUES)
       return verdicts.includes(false)
     },
   },

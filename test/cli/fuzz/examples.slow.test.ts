@@ -18,6 +18,8 @@ const examples = {
     CommitsOldTerm: /violates CommitOwnTerm\n/,
     CutsLog: /violates AcknowledgedEntriesKept\n/,
     FailsOnStepDown: /violates FailedCommandNotCommitted\n/,
+    ForgetsClients: /never answers the command|known bug DeposedLeaderNeverAnswers/,
+    SharesResponse: /violates ResponseMatchesEntry\n/,
   },
   'node examples/adapters/raft.mjs': {
     VoteNotOnDisk: /violates VoteRetention\n/,

@@ -27,6 +27,17 @@ test('a follower that reads locally, or reuses IDs after a restart, serves a sta
     )
 })
 
+test('a read that a follower begins by itself does not count as a leader’s waiting read', async (t) => {
+  const { begin, ask } = coreSubject()
+  let count = 0
+  const reading: typeof ask = async (input) => {
+    const response = await ask(input)
+    const isFollower = 'state' in response && input.action === 'HandleAppendEntriesRequest'
+    return isFollower ? { ...response, reads: { begun: [`own${count++}`] } } : response
+  }
+  t.deepEqual(await outcomesFor({ begin, ask: reading }, 'ReadWaitsForCommand'), ['not affected'])
+})
+
 test('a test does not run without values, forwarding, or a state machine that can lag', async (t) => {
   const { begin, ask } = coreSubject(serving())
   const refusing: typeof ask = (input) =>
