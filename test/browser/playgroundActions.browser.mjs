@@ -2,6 +2,7 @@
 import { test } from './browser.mjs'
 import { HEALTHY, isInView, openPlayground, PHONE } from './playgroundPage.mjs'
 import { overflow } from './site.mjs'
+import { isInView as isUncovered } from './traces.mjs'
 
 const send = async (page, text) => {
   await page.locator('.client input').pressSequentially(text)
@@ -97,10 +98,18 @@ test('a reader who follows the hints on a phone gets the minority’s entry over
   await press('Partition')
   await runUntil('.server:has(.Leader) ~ .server:has(.Leader)')
   t.regex(await page.locator('.prose').innerText(), /Send it a command/)
+  // Like a thumb, scroll no further than to the form.
+  await page.locator('.client form').evaluate((form) => form.scrollIntoView({ block: 'end' }))
   await send(page, 'old')
+  for (const selector of [
+    '.guidance',
+    '.play',
+    'button:text("Heal")',
+    '.log >> nth=0',
+    '.client li',
+  ])
+    t.true(await isUncovered(page.locator(selector)), selector)
   await runUntil('.server:nth-child(3) .box')
-  for (const selector of ['.guidance', '.play', 'button:text("Heal")', '.servers', '.client li'])
-    t.true(await isInView(page.locator(selector)), selector)
   await press('Heal')
   await runUntil('.server:nth-child(2):not(:has(.Leader))')
   t.regex(await page.locator('.prose').innerText(), /Send a command to s[345]/)

@@ -45,8 +45,9 @@ export const clientPanel = ({ current, executeAndRun }: Controls): VNode => {
   ])
   const submit = (word: string, fields: FormData): boolean => {
     const server = servers.find((id) => id === fields.get('server')) ?? defaultServer
+    const isSent = executeAndRun(`client ${server} ${encodeValue(word)}`)
     void nextTick(revealResult)
-    return executeAndRun(`client ${server} ${encodeValue(word)}`)
+    return isSent
   }
   const error = errorIn('client', current.value)
   return h('section', { class: 'panel client' }, [
