@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
+import { checkLanguage, LANGUAGES, selectFiles } from './lint/NewFiles.ts'
 import { inspectLock, inspectText, showFinding } from './lint/Tree.ts'
 import { projectFiles } from './running/projectFiles.ts'
 
@@ -24,6 +25,13 @@ const tool = (program: string, ...args: readonly string[]): (() => CheckResult) 
   }
 }
 
+const { newFiles, staleExemptions } = selectFiles('.')
+
+const resultOf = (problems: readonly string[]): CheckResult => ({
+  passed: problems.length === 0,
+  output: problems.join('\n'),
+})
+
 const inspectTree = (): CheckResult => {
   const localPaths = [process.cwd(), homedir()]
   const findings = projectFiles().flatMap((file) => {
@@ -34,7 +42,7 @@ const inspectTree = (): CheckResult => {
       ...(file.endsWith('package-lock.json') ? inspectLock(file, text) : []),
     ]
   })
-  return { passed: findings.length === 0, output: findings.map(showFinding).join('\n') }
+  return resultOf([...findings.map(showFinding), ...staleExemptions])
 }
 
 const checks: readonly Check[] = [
@@ -56,7 +64,11 @@ const checks: readonly Check[] = [
     ),
   },
   { name: 'unused code and dependencies (knip)', execute: tool('knip/bin/knip.js') },
-  { name: 'lockfiles and forbidden text', execute: inspectTree },
+  { name: 'lockfiles, exemptions and forbidden text', execute: inspectTree },
+  ...LANGUAGES.map((language) => ({
+    name: `new files in ${language.name}`,
+    execute: () => resultOf(checkLanguage(language, newFiles)),
+  })),
 ]
 
 const run = ({ name, execute }: Check): boolean => {

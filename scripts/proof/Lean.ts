@@ -1,8 +1,8 @@
 /** Finds or installs the version of Lean that the proof needs. */
 import { existsSync, readFileSync } from 'node:fs'
-import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
+import { cachePath } from '../running/Cache.ts'
 import { type ProcessResult, run } from '../running/Process.ts'
 
 export const PROOF_DIRECTORY = join('spec', 'proof')
@@ -25,11 +25,10 @@ export const findLake = async (): Promise<Either<string, Lake>> => {
   const hasVersion = async (lake: Lake): Promise<boolean> =>
     (await lake(PROOF_DIRECTORY, ['--version'])).stdout.includes(`Lean version ${version})`)
 
-  const { PATH: path = '', XDG_CACHE_HOME: cacheHome = '' } = process.env
+  const { PATH: path = '' } = process.env
   if (await hasVersion(lakeOn(path))) return right(lakeOn(path))
 
-  const cache = cacheHome === '' ? join(homedir(), '.cache') : cacheHome
-  const prefix = join(cache, 'raft-conformance', `lean-${version}`)
+  const prefix = cachePath(`lean-${version}`)
   const installed = lakeOn(`${join(prefix, 'bin')}${delimiter}${path}`)
   if (existsSync(prefix) && (await hasVersion(installed))) return right(installed)
 

@@ -8,7 +8,8 @@ const program = new URL('../../build/src/cli/bin.js', import.meta.url).href
 try {
   await import(program)
 } catch (error) {
-  if (error.code !== 'ERR_MODULE_NOT_FOUND' || error.url !== program) throw error
+  // Only a missing module's error has a URL.
+  if (!(error instanceof Error && 'url' in error && error.url === program)) throw error
   console.error(
     'raft-conformance is not built. npm skips the build if ignore-scripts is set. In a clone, run "npm run build && npm pack", and install that tarball.',
   )

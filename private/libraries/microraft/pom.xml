@@ -1,0 +1,19 @@
+<!-- Lists the jars against which `npm run lint` compiles new files. Build.ts downloads the same ones. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>raft-conformance</groupId>
+  <artifactId>microraft</artifactId>
+  <version>0</version>
+  <dependencies>
+    <dependency>
+      <groupId>io.microraft</groupId>
+      <artifactId>microraft</artifactId>
+      <version>0.9</version>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>2.15.0</version>
+    </dependency>
+  </dependencies>
+</project>

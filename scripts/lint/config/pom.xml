@@ -1,0 +1,19 @@
+<!-- Lists the linter and the formatter for Java. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>raft-conformance</groupId>
+  <artifactId>lint</artifactId>
+  <version>0</version>
+  <dependencies>
+    <dependency>
+      <groupId>com.puppycrawl.tools</groupId>
+      <artifactId>checkstyle</artifactId>
+      <version>14.6.0</version>
+    </dependency>
+    <dependency>
+      <groupId>com.google.googlejavaformat</groupId>
+      <artifactId>google-java-format</artifactId>
+      <version>2.0.0</version>
+    </dependency>
+  </dependencies>
+</project>
