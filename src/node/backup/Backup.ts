@@ -12,7 +12,7 @@ import { MAX_UNSYNCED_BYTES } from '../journal/JournalWriter.ts'
 import { PRIVATE_MODE } from '../journal/Permissions.ts'
 import { checkSnapshot, type SnapshotContext } from '../storage/SnapshotCheck.ts'
 import type { ServerIdentity } from '../storage/Storage.ts'
-import { encodeBackup, readBackup, readPayloads } from './BackupFormat.ts'
+import { encodeBackup, readBackup, readRecords } from './BackupFormat.ts'
 
 /** The contents of a backup file, as a stream that can be read once. */
 export type BackupStream = AsyncIterable<string | Uint8Array>
@@ -74,8 +74,8 @@ export const saveBackup = async (file: string, backup: BackupStream): Promise<vo
   rejectExisting(path)
   try {
     await writeDurably(partial, backup)
-    const payloads = readPayloads(partial, path)
-    while (payloads.next().done !== true) await setImmediate()
+    const records = readRecords(partial, path)
+    while (records.next().done !== true) await setImmediate()
     rejectExisting(path)
     fs.renameSync(partial, path)
     await syncPathInBackground(dirname(path))

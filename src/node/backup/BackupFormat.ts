@@ -19,12 +19,14 @@ export interface BackupContents {
 
 const versionCodec = t.type({ format: t.string })
 const headerCodec = t.type({ format: t.literal(BACKUP_FORMAT), identity: identityCodec })
-const endCodec = t.type({ endsBackup: t.literal(true) })
+const END = { endsBackup: true }
+
+const payloadOf = (json: string): unknown => E.toUnion(parse(json))
 
 function* payloadsOf({ identity, state }: BackupContents): Generator<object> {
   yield { format: BACKUP_FORMAT, identity }
   for (const { path, members } of piecesOf([state])) yield { path, members }
-  yield { endsBackup: true }
+  yield END
 }
 
 /** Yields the lines of a backup. Each one is encoded on demand, and has about 1 MB. */
@@ -51,11 +53,12 @@ const checkHeader = (name: string, payload: unknown): void => {
 }
 
 /**
- * Yields the payloads of a backup file, except for the last one. Errors call the file `name`.
+ * Yields the JSON of each record in a backup file, except for the last one. Errors call the file `name`.
+ * It leaves the state unparsed, so that a running server can verify a backup cheaply.
  *
  * @throws Error once it finds that the file is incomplete, damaged or in another format
  */
-export function* readPayloads(path: string, name = path): Generator {
+export function* readRecords(path: string, name = path): Generator<string> {
   using bytes = openBytes(fs.realpathSync(path))
   let [position, previous] = [0, noRecord]
   for (;;) {
@@ -63,20 +66,20 @@ export function* readPayloads(path: string, name = path): Generator {
     const record = decodeRecord(bytes, position, previous)
     if (E.isLeft(record)) throw damageError(name, line, record.left)
     if (record.right === null) throw damageError(name, line, 'the backup is incomplete')
-    const payload = E.toUnion(parse(record.right.json))
-    if (line === 1) checkHeader(name, payload)
-    position = record.right.end
-    previous = record.right.last
-    if (endCodec.is(payload)) break
-    yield payload
+    const { json, end, last } = record.right
+    if (line === 1) checkHeader(name, payloadOf(json))
+    position = end
+    previous = last
+    if (json === JSON.stringify(END)) break
+    yield json
   }
   if (position < bytes.length)
     throw damageError(name, previous.number + 1, 'the backup has data after its end')
 }
 
-/** Reads a whole backup file. Throws like `readPayloads`. */
+/** Reads a whole backup file. Throws like `readRecords`. */
 export const readBackup = (path: string): BackupContents => {
-  const [header, ...pieces] = readPayloads(path)
+  const [header, ...pieces] = Array.from(readRecords(path), payloadOf)
   const states: unknown[] = []
   for (const [k, piece] of pieces.entries())
     if (!addPiece(states, piece))
