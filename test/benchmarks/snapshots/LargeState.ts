@@ -3,6 +3,7 @@ import { copyFileSync, existsSync, linkSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { syncPath } from '../../../src/node/journal/Files.ts'
+import { restoreBackup } from '../../../src/node/Node.ts'
 import { type TableCluster, withTableCluster } from '../../long/table/Cluster.ts'
 
 const MIN_WRITES = 50_000
@@ -13,6 +14,8 @@ const WRITES_PER_BATCH = 100
 const BATCH_INTERVAL_MS = 50
 const JOIN_TIMEOUT_MS = 180_000
 const RESTARTS = 3
+/** The time after the start of a backup at which its leader hands over. */
+const HANDOVER_DELAY_MS = 200
 
 const journalOf = (cluster: TableCluster, id: string): string =>
   join(cluster.storageOf(id), 'journal')
@@ -111,13 +114,46 @@ const measureRestart = async (cluster: TableCluster, id: string, copy: string) =
   return { ...fastest, journalBytes: statSync(copy).size }
 }
 
-/** Measures the runtime of a built checkout. Throws if a server fails or loses a write. */
+/** Writes until the leader has saved a backup. Returns the writes that the backup must have, too. */
+const measureBackup = async (cluster: TableCluster, name: string) => {
+  const [file, expected] = [cluster.storageOf(name), [...cluster.acknowledged]]
+  let isSaved = false
+  const [load] = await Promise.all([
+    measureLoad(cluster, () => isSaved),
+    cluster.call(cluster.leader(), { _tag: 'BackUp', file }).finally(() => (isSaved = true)),
+  ])
+  return { ...load, file, expected }
+}
+
+/** Throws unless a backup that is taken across a change of leader restores with every earlier write. */
+const checkRestore = async (cluster: TableCluster): Promise<void> => {
+  await cluster.settle()
+  const [leader, to] = [cluster.leader(), cluster.follower()]
+  const [{ file, expected }] = await Promise.all([
+    measureBackup(cluster, 'backup-2'),
+    sleep(HANDOVER_DELAY_MS).then(() => cluster.call(leader, { _tag: 'TransferLeadership', to })),
+  ])
+  const id = cluster.idOf(5)
+  restoreBackup(file, cluster.storageOf(id), { cluster: 'restored', id })
+  await cluster.start(id)
+  const restored = new Set((await cluster.call(id, { _tag: 'ListWrites' })) as readonly number[])
+  await cluster.kill(id)
+  const lost = expected.filter((write) => !restored.has(write))
+  if (lost.length > 0) throw new Error(`the backup lacks ${lost.length} of the acknowledged writes`)
+}
+
+/**
+ * Measures the runtime of a built checkout. Throws if a server fails or loses a write. Only this
+ * checkout takes backups, because a baseline may lack them.
+ */
 export const measureLargeState = (checkout: string, megabytes: number) =>
   withTableCluster({ checkout }, megabytes, async (cluster) => {
     const follower = cluster.follower()
     const copy = `${cluster.storageOf(follower)}.journal`
     const steady = await measureSnapshots(cluster, megabytes, journalOf(cluster, follower), copy)
+    const backup = checkout === '.' ? await measureBackup(cluster, 'backup-1') : undefined
     const joining = await measureJoin(cluster)
+    if (backup !== undefined) await checkRestore(cluster)
     await cluster.audit()
-    return { steady, joining, restart: await measureRestart(cluster, follower, copy) }
+    return { steady, backup, joining, restart: await measureRestart(cluster, follower, copy) }
   })

@@ -17,8 +17,9 @@ import { measureLargeState } from './LargeState.ts'
 const USAGE = `Usage: npm run verify -- snapshots [OPTIONS]
 
 Measures three processes with the default settings. With a large state, they take up to
-2,000 writes per second until each has 50,000 writes and two snapshots on disk. Then a new
-server joins, and a follower restarts from the journal that its second snapshot replaced.
+2,000 writes per second until each has 50,000 writes and two snapshots on disk. Then the
+leader saves a backup, and a new server joins. A second backup spans a change of leader, and must
+restore whole. Last, a follower restarts from the journal that its second snapshot replaced.
 Exits with 1 if this checkout has an election or a failed write, or the server does not join.
 
 Every run first measures the cost of freezing states, and that of checking commands.
@@ -33,13 +34,16 @@ const MEASURED_WRITES = 60_000
 
 type Figures = Awaited<ReturnType<typeof measureLargeState>>
 
-const ROWS: Readonly<Record<string, (figures: Figures) => number>> = {
+const ROWS: Readonly<Record<string, (figures: Figures) => number | undefined>> = {
   Writes: ({ steady }) => steady.writes,
   'Time (ms)': ({ steady }) => steady.elapsedMs,
   'Snapshots written by every server': ({ steady }) => steady.snapshots,
   Elections: ({ steady }) => steady.elections,
   'Failed writes': ({ steady }) => steady.failedWrites,
   'Longest pause (ms)': ({ steady }) => steady.longestPauseMs,
+  'Backup: time (ms)': ({ backup }) => backup?.elapsedMs,
+  'Backup: elections': ({ backup }) => backup?.elections,
+  'Backup: longest pause (ms)': ({ backup }) => backup?.longestPauseMs,
   'Join: servers added': ({ joining }) => Number(joining.hasJoined),
   'Join: time (ms)': ({ joining }) => joining.elapsedMs,
   'Join: elections': ({ joining }) => joining.elections,
@@ -72,11 +76,12 @@ const compareLargeState = async (megabytes: number, baseline?: string): Promise<
     // The state may be too large for the baseline.
     printHeader(`${megabytes} MB`, baseline)
     for (const [name, pick] of Object.entries(ROWS))
-      printRow(name, pick(ours), theirs && pick(theirs))
+      printRow(name, pick(ours) ?? NaN, theirs && pick(theirs))
   }
-  const { steady, joining } = ours
+  const { steady, backup = steady, joining } = ours
   return (
-    joining.hasJoined && [steady, joining].every((load) => load.elections + load.failedWrites === 0)
+    joining.hasJoined &&
+    [steady, backup, joining].every((load) => load.elections + load.failedWrites === 0)
   )
 }
 

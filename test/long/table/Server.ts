@@ -40,6 +40,8 @@ export type TableRequest =
   | { readonly _tag: 'Saturate'; readonly writes: number; readonly clients: number }
   | { readonly _tag: 'SetVoters'; readonly voters: readonly string[] }
   | { readonly _tag: 'SetKillPoint'; readonly killPoint: KillPoint }
+  | { readonly _tag: 'BackUp'; readonly file: string }
+  | { readonly _tag: 'TransferLeadership'; readonly to: string }
   | { readonly _tag: 'ListWrites' | 'Status' }
 
 export interface TableStatus {
@@ -60,7 +62,7 @@ const onPhase = (phase: SnapshotPhase, isInstallation: boolean): void => {
 }
 
 const entryPoint = pathToFileURL(resolve(args.checkout, 'build/src/node/Node.js'))
-const { createJournal, startNode } = (await import(entryPoint.href)) as typeof Runtime
+const { createJournal, saveBackup, startNode } = (await import(entryPoint.href)) as typeof Runtime
 if (!existsSync(storage)) createJournal(storage, identity)
 const machine = tableMachine(args.watchesPhases === true ? watchPhases(onPhase) : undefined)
 const node = await startNode({ id: identity.id, machine, storage, trace: '', ...args.overrides })
@@ -76,6 +78,13 @@ const saturate = async (writes: number, clients: number): Runtime.NodeResult<unk
     return E.right(null)
   }
   return E.sequenceArray(await Promise.all(Array.from({ length: clients }, runClient)))
+}
+
+const backUp = async (file: string): Runtime.NodeResult<null> => {
+  const backup = await node.backup()
+  if (E.isLeft(backup)) return backup
+  await saveBackup(file, backup.right)
+  return E.right(null)
 }
 
 const status = async (): Promise<TableStatus> => {
@@ -99,6 +108,10 @@ serveParent(async (request: TableRequest) => {
       return saturate(request.writes, request.clients)
     case 'SetVoters':
       return node.changeMembership({ voters: request.voters })
+    case 'BackUp':
+      return backUp(request.file)
+    case 'TransferLeadership':
+      return node.transferLeadership(request.to)
     case 'SetKillPoint':
       killPoint = request.killPoint
       return E.right(null)
