@@ -10,7 +10,7 @@ import {
 } from '../../../scripts/running/CommandLine.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
 import { count } from '../../../src/report/Format.ts'
-import { type Contestant, cpuSeconds } from './Contestant.ts'
+import { type Deployment, cpuSeconds } from './Deployment.ts'
 import { startEtcd } from './startEtcd.ts'
 import { startStore } from './startStore.ts'
 
@@ -34,7 +34,7 @@ const WARM_UP = [
 
 /** Writes until `isDone`, and returns the latency of each write in milliseconds. */
 const load = async (
-  { write }: Contestant,
+  { write }: Deployment,
   clients: number,
   isDone: (writes: number) => boolean,
 ): Promise<readonly number[]> => {
@@ -51,16 +51,16 @@ const load = async (
   return latencies
 }
 
-const measureRound = async (contestant: Contestant, clients: number) => {
-  const [startSeconds, endMs] = [cpuSeconds(contestant), performance.now() + ROUND_MS]
-  const latencies = await load(contestant, clients, () => performance.now() >= endMs)
-  return { contestant, latencies, seconds: cpuSeconds(contestant) - startSeconds }
+const measureRound = async (deployment: Deployment, clients: number) => {
+  const [startSeconds, endMs] = [cpuSeconds(deployment), performance.now() + ROUND_MS]
+  const latencies = await load(deployment, clients, () => performance.now() >= endMs)
+  return { deployment, latencies, seconds: cpuSeconds(deployment) - startSeconds }
 }
 
 type Round = Awaited<ReturnType<typeof measureRound>>
 
-const summarize = (rounds: readonly Round[], contestant: Contestant) => {
-  const own = rounds.filter((round) => round.contestant === contestant)
+const summarize = (rounds: readonly Round[], deployment: Deployment) => {
+  const own = rounds.filter((round) => round.deployment === deployment)
   const sorted = Float64Array.from(own.flatMap(({ latencies }) => latencies)).sort()
   const percentile = (share: number): string =>
     (sorted[Math.floor(share * sorted.length)] ?? NaN).toFixed(1)
@@ -69,21 +69,21 @@ const summarize = (rounds: readonly Round[], contestant: Contestant) => {
 }
 
 /** Alternates between the systems, because the speed of a shared machine drifts. */
-const compare = async (etcd: Contestant, stores: readonly Contestant[], roundCount: number) => {
-  const contestants = [etcd, ...stores]
+const compare = async (etcd: Deployment, stores: readonly Deployment[], roundCount: number) => {
+  const deployments = [etcd, ...stores]
   for (const { clients, writes } of WARM_UP)
     await Promise.all(
-      contestants.map((each) => load(each, clients, (started) => started >= writes)),
+      deployments.map((each) => load(each, clients, (started) => started >= writes)),
     )
   printTableHeader('Clients', 'System', 'Writes per CPU second', 'Ratio', 'p50 (ms)', 'p99 (ms)')
   for (const clients of [1, 64]) {
     const rounds: Round[] = []
     for (let k = 0; k < roundCount; k++)
-      for (const contestant of contestants) rounds.push(await measureRound(contestant, clients))
-    for (const contestant of contestants) {
-      const { rate, percentiles } = summarize(rounds, contestant)
+      for (const deployment of deployments) rounds.push(await measureRound(deployment, clients))
+    for (const deployment of deployments) {
+      const { rate, percentiles } = summarize(rounds, deployment)
       const ratio = (rate / summarize(rounds, etcd).rate).toFixed(2)
-      printTableRow(count(clients), contestant.name, count(Math.round(rate)), ratio, ...percentiles)
+      printTableRow(count(clients), deployment.name, count(Math.round(rate)), ratio, ...percentiles)
     }
   }
 }

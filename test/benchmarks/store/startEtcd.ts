@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { waitFor } from '../../../examples/store/cluster/Client.ts'
 import { LOOPBACK, reservePorts } from '../../../examples/store/cluster/Cluster.ts'
 import { runOrThrow } from '../../../scripts/running/Process.ts'
-import { type Contestant, ELECTION_TIMEOUT_MS, spawnServer, VALUE } from './Contestant.ts'
+import { type Deployment, ELECTION_TIMEOUT_MS, spawnServer, VALUE } from './Deployment.ts'
 
 const urlOf = (port: number): string => `http://${LOOPBACK}:${port}`
 
@@ -52,7 +52,7 @@ export const startEtcd = async (
   stack: AsyncDisposableStack,
   root: string,
   program: string,
-): Promise<Contestant> => {
+): Promise<Deployment> => {
   const name = `etcd ${await versionOf(program)}`
   const first = await reservePorts()
   const ports = [first, first + 2, first + 4]

@@ -6,7 +6,7 @@ import { sendToPort, waitFor } from '../../../examples/store/cluster/Client.ts'
 import { LOOPBACK, reservePorts } from '../../../examples/store/cluster/Cluster.ts'
 import type { Config } from '../../../examples/store/Config.ts'
 import { runtimeTuning } from '../../../src/node/RuntimeSettings.ts'
-import { type Contestant, ELECTION_TIMEOUT_MS, spawnServer, VALUE } from './Contestant.ts'
+import { type Deployment, ELECTION_TIMEOUT_MS, spawnServer, VALUE } from './Deployment.ts'
 
 const isLeader = async (port: number): Promise<boolean> => {
   const { status, body } = await sendToPort(port, ['GET', '/status'])
@@ -19,7 +19,7 @@ export const startStore = async (
   root: string,
   name: string,
   checkout: string,
-): Promise<Contestant> => {
+): Promise<Deployment> => {
   const program = join(checkout, 'build/examples/store/main.js')
   const first = await reservePorts()
   const ports = [first, first + 2, first + 4]

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 export const ELECTION_TIMEOUT_MS = 2000
 export const VALUE = 'v'.repeat(16)
 
-export interface Contestant {
+export interface Deployment {
   readonly name: string
   readonly servers: readonly ChildProcess[]
   /** Sets a key to `VALUE` at the leader. Rejects unless the write is acknowledged. */
@@ -36,7 +36,7 @@ export const spawnServer = (
 const TICKS_PER_SECOND = 100
 
 /** Returns the CPU time of all threads of all servers, in user mode and in the kernel. */
-export const cpuSeconds = ({ servers }: Contestant): number =>
+export const cpuSeconds = ({ servers }: Deployment): number =>
   servers.reduce((sum, { pid }) => {
     const [, fields = ''] = readFileSync(`/proc/${String(pid)}/stat`, 'utf8').split(') ')
     const [user, kernel] = fields.split(' ').slice(11)
