@@ -7,15 +7,13 @@
  *   <!-- api src/raft/Raft.ts -->                                  ...   <!-- /api -->
  *   <!-- deviations PRINCIPLE -->                                  ...   <!-- /deviations -->
  *   <!-- bounds -->                                                ...   <!-- /bounds -->
- *   <!-- goals examples -->                                        ...   <!-- /goals -->
  *   <!-- run: raft-conformance check traces/x.ndjson -->           ...   <!-- /run -->
  *   <!-- run exit=1: raft-conformance check broken.ndjson -->      ...   <!-- /run -->
  *   <!-- run unseen: grep commits traces/x.scenario -->            ...   <!-- /run -->
  *
  * `region` quotes source code, `pair` shows definitions in both TLA+ and TypeScript (see Pair.ts),
  * and `api` inserts an API reference. `deviations` lists those of one principle, and `bounds` the
- * bounds of the models. `goals` inserts the `examples` or the `actions` for the goals of
- * `generate`. `run` shows a command and its output, and `run unseen` only the output.
+ * bounds of the models. `run` shows a command and its output, and `run unseen` only the output.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
@@ -25,7 +23,6 @@ import {
 } from '../../src/check/principles/Deviations.ts'
 import { apiOf } from './Api.ts'
 import { boundsTable } from './Bounds.ts'
-import { goalActions, goalExamples } from './Goals.ts'
 import { type Pair, type PairSources, pairText, parsePair } from './Pair.ts'
 import { extractRegion, fenced } from './Region.ts'
 
@@ -48,7 +45,6 @@ type Block =
   | { readonly _tag: 'Api'; readonly file: string }
   | { readonly _tag: 'Deviations'; readonly principle: number }
   | { readonly _tag: 'Bounds' }
-  | { readonly _tag: 'Goals'; readonly text: () => string }
   | {
       readonly _tag: 'Run'
       readonly command: string
@@ -65,7 +61,6 @@ const CLOSE = {
   Api: '<!-- /api -->',
   Deviations: '<!-- /deviations -->',
   Bounds: '<!-- /bounds -->',
-  Goals: '<!-- /goals -->',
   Run: '<!-- /run -->',
 } as const
 
@@ -79,12 +74,6 @@ const LANGUAGES: Readonly<Record<string, string>> = {
   rs: 'rust',
   ndjson: 'json',
 }
-
-const FIXED_BLOCKS = new Map<string, Block>([
-  ['<!-- bounds -->', { _tag: 'Bounds' }],
-  ['<!-- goals actions -->', { _tag: 'Goals', text: goalActions }],
-  ['<!-- goals examples -->', { _tag: 'Goals', text: goalExamples }],
-])
 
 const blockOf = (line: string): Block | undefined => {
   const [, principle] = /^<!-- deviations (\d+) -->$/.exec(line) ?? []
@@ -101,7 +90,7 @@ const blockOf = (line: string): Block | undefined => {
     const [, exit = 0, unseen, command = ''] = run
     return { _tag: 'Run', command, exit: Number(exit), unseen: unseen !== undefined }
   }
-  return FIXED_BLOCKS.get(line)
+  return line === '<!-- bounds -->' ? { _tag: 'Bounds' } : undefined
 }
 
 const regionText = (
@@ -188,8 +177,6 @@ const expandBlock = (block: Block, sources: PageSources): Either<string, string>
       return right(deviationsText(block.principle))
     case 'Bounds':
       return right(boundsTable(sources.read))
-    case 'Goals':
-      return right(block.text())
     case 'Run':
       return runText(block, sources)
   }

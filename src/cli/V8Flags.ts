@@ -1,6 +1,6 @@
 /**
  * V8's defaults suit long-running programs. These flags tune it for a command that runs for a few
- * seconds (see docs/adr/0023-start-up.md).
+ * seconds.
  */
 import { setFlagsFromString } from 'node:v8'
 

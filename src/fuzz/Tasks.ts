@@ -1,5 +1,5 @@
 /**
- * Performs a phase as a sequence of tasks, which several jobs can share (docs/adr/0030-fuzz.md). A run depends
+ * Performs a phase as a sequence of tasks, which several jobs can share. A run depends
  * on the findings before it, so a task that starts early has to assume that the earlier tasks find nothing.
  * Its outcome is committed in order, and the task is repeated if that assumption has made a difference.
  */

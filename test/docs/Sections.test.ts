@@ -48,6 +48,33 @@ const UNFOLDED = [
   'OnStableStorage',
 ]
 
+/** Helpers for the bookkeeping of options, which the pages leave to the sources. */
+const BOOKKEEPING = [
+  'serverSet',
+  'union',
+  'withServer',
+  'withoutServers',
+  'sameServers',
+  'sameConfiguration',
+  'withMembers',
+  'withJoiningServers',
+  'TermStart',
+  'ResetJoining',
+  'quorumContact',
+  'register',
+  'initialMachine',
+  'dataOf',
+  'machineOf',
+  'Replicated',
+  'Entry',
+  'DiscardThrough',
+  'CompactStored',
+  'storageEffects',
+]
+
+const needsExcerpt = (name: string): boolean =>
+  !UNFOLDED.includes(name) && !BOOKKEEPING.includes(name)
+
 /** The actions that are disjuncts of `Next`. */
 const actions = ((): readonly string[] => {
   const [, next = ''] =
@@ -70,10 +97,7 @@ for (const section of MODULES)
   test(`the documentation shows every definition in spec/${section}.tla`, (t) => {
     const spec = `spec/${section}.tla`
     const missing = definitionsOf(spec).filter((name) => !shown.has(`.tla ${name}`))
-    t.deepEqual(
-      missing.filter((name) => !UNFOLDED.includes(name)),
-      [],
-    )
+    t.deepEqual(missing.filter(needsExcerpt), [])
   })
 
 for (const section of MODULES) {
@@ -81,7 +105,7 @@ for (const section of MODULES) {
   if (!existsSync(rules)) continue
   test(`the documentation shows every rule and helper in ${rules}`, (t) => {
     t.deepEqual(
-      constantsOf(rules).filter((name) => !shown.has(`.ts ${name}`) && !UNFOLDED.includes(name)),
+      constantsOf(rules).filter((name) => !shown.has(`.ts ${name}`) && needsExcerpt(name)),
       [],
     )
   })

@@ -10,7 +10,8 @@ test(`${PAGE} shows the help of every command`, async (t) => {
   const { io, stdout } = memoryIo()
   await main(['--help'], io)
   const commands = stdout().match(/(?<=^ {2})(?!help )[a-z][\w-]*/gm) ?? []
-  t.deepEqual(runBlockCommands(readFileSync(PAGE, 'utf8')), [
+  const shown = runBlockCommands(readFileSync(PAGE, 'utf8')).map((line) => line.split(' | ')[0])
+  t.deepEqual(shown, [
     'raft-conformance --help',
     ...commands.map((command) => `raft-conformance ${command} --help`),
   ])

@@ -1,6 +1,6 @@
 /**
- * Checks docs/reference/traceability.md and requirements.tsv against the figures, the specification, the
- * code and the tests. In requirements.tsv, a row without a citation fills in a detail of the algorithm.
+ * Checks docs/reference/traceability.md, figures.tsv and requirements.tsv against the figures, the specification,
+ * the code and the tests. In requirements.tsv, a row without a citation fills in a detail of the algorithm.
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
@@ -20,13 +20,20 @@ const rowOf = ([place = '', , specification = '', code = '', tests = '']: readon
   titles: tests.split('; '),
 })
 
-const figureRows = tableRows.filter((cells) => cells.length > 3).map(rowOf)
+const cellsIn = (file: string): readonly (readonly string[])[] =>
+  readFileSync(file, 'utf8')
+    .trimEnd()
+    .split('\n')
+    .slice(1)
+    .map((line) => line.split('\t'))
 
-const otherRows = readFileSync('test/docs/requirements.tsv', 'utf8')
-  .trimEnd()
-  .split('\n')
-  .slice(1)
-  .map((line) => rowOf(line.split('\t')))
+const figureTests = new Map(cellsIn('test/docs/figures.tsv').map(([line, tests]) => [line, tests]))
+
+const figureRows = tableRows
+  .filter((cells) => cells.length > 3)
+  .map((cells) => rowOf([...cells, figureTests.get(cells[0]) ?? '']))
+
+const otherRows = cellsIn('test/docs/requirements.tsv').map(rowOf)
 
 const rows = [...figureRows, ...otherRows]
 

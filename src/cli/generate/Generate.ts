@@ -190,8 +190,8 @@ one goal per event. Each search continues from the end of the previous one.
 A goal is a TLA+ formula on one line, about a state or, with primes or actions, about a step. It can use
 variables such as role[i], currentTerm[i], commitIndex[i] and log[i][k].term, operators such as LastIndex(i)
 and LastTerm(i), and actions such as BecomeLeader(i) and Restart(i). The servers are "s1", "s2" and so on,
-and the commands are "x" and "y". See "Goals" in docs/reference/command-line.md for the vocabulary, and for
-a table of commands that generate the paper's scenarios, such as Figures 7 and 8.`,
+and the commands are "x" and "y". See "Goals" in docs/reference/command-line.md for the vocabulary, and
+traces/golden/README.md for commands that generate the paper's scenarios, such as Figures 7 and 8.`,
   exits: {
     ok: 'the traces were written',
     invalidInput: 'invalid input, such as an error in a goal',

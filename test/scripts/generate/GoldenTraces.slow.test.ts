@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import test from 'ava'
 import { argumentsOf, EXAMPLE_TRACES } from '../../../scripts/generate/GoldenTraces.ts'
-import { goalExamples } from '../../../scripts/pages/Goals.ts'
+import { goalExamples } from '../../../scripts/generate/GoldenIndex.ts'
 
 test('a shell reads each command in the table as the arguments of its golden trace', (t) => {
   const commands = goalExamples().match(/(?<=`npx raft-conformance generate )[^`|]+/g) ?? []

@@ -1,9 +1,6 @@
-/** Writes the tables that help a reader to write goals for `generate`. */
+/** Writes the tables in the index of the golden traces. */
 import { shellQuote } from '../../src/cli/shellQuote.ts'
-import { type ActionName, actions } from '../../src/raft/Actions.ts'
-import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { messageFields } from '../../src/trace/Variables.ts'
-import { argumentsOf, EXAMPLE_TRACES, SITUATION_TRACES } from '../generate/GoldenTraces.ts'
+import { argumentsOf, EXAMPLE_TRACES, SITUATION_TRACES } from './GoldenTraces.ts'
 
 const code = (text: string): string => `\`${text}\``
 
@@ -39,26 +36,3 @@ export const situationTraces = (): string =>
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, { shows }]) => [name, shows]),
   )
-
-const optionsOf = (name: ActionName): string => actions[name].requires?.join(' or ') ?? 'None'
-
-const signatureOf = (name: ActionName): string =>
-  code(`${name}(${actions[name].parameters.join(', ')})`)
-
-/** Returns a table of the actions by option, and a table of the fields of the messages that they handle. */
-export const goalActions = (): string => {
-  const actionRows = [...new Set(ACTIONS.map(optionsOf))].map((options) => [
-    options,
-    ACTIONS.filter((name) => optionsOf(name) === options)
-      .map(signatureOf)
-      .join(', '),
-  ])
-  const messageRows = Object.entries(messageFields).map(([type, fields]) => [
-    code(`"${type}"`),
-    Object.keys(fields).map(code).join(', '),
-  ])
-  return (
-    table(['Required option', 'Actions'], actionRows) +
-    table(['`m.type`', 'Fields besides `source`, `dest` and `term`'], messageRows)
-  )
-}
