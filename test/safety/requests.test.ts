@@ -193,7 +193,7 @@ test("a value may be the response of any of its command's entries, whatever the 
   t.is(responses([...lines, succeed('a', { x: 1 })]), 'violated')
 })
 
-test('a value is not judged while an entry with its command lacks a response', (t) => {
+test('a value is not checked while an entry with its command lacks a response', (t) => {
   t.is(
     responses([apply(1, 'a', { response: 1 }), apply(2, 'a', {}), succeed('a', 2)]),
     'not checked',
