@@ -1,120 +1,119 @@
 /**
- * Keeps a command from succeeding if its write was lost, or if its result would differ on another server or
- * after a restart (ADR 35). The result always comes from the call on the frozen state, which followers and
- * recovery repeat. A second call, the trial, gets a view of that state, and its result is only compared.
+ * Keeps a command from succeeding if its write was lost, or if its result would differ on another server or after
+ * a restart (ADR 45). The result always comes from the call on the frozen state, which followers and recovery
+ * repeat. A second call, the trial, sees the state as a snapshot would restore it, at another time.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import * as O from 'fp-ts/lib/Option.js'
 import type { EncodedMachine, Json } from '../../raft/EncodedMachine.ts'
-import { findDisagreement } from './findDisagreement.ts'
-import { isSuspect } from './freeze.ts'
-import { copyJson, findDifference, findNonJson, formatPath } from './JsonValues.ts'
-import { CHEAP_STEPS, stateFor } from './MachineCheck.ts'
-import { createViewCache, type StateViews } from './StateViews.ts'
-import { type PauseContext, runAtOnce, warnIfSlow } from './Steps.ts'
-import { withSkewedClock, withViewSupport } from './TrialBuiltIns.ts'
+import type { Index } from '../../raft/Scalars.ts'
+import { type Call, findMistake, runTrial, tryOnCopy } from './findMistake.ts'
+import { isSame } from './isSame.ts'
+import { applyError, stateFor } from './MachineCheck.ts'
+import { copyState, findWrite } from './StateCopies.ts'
+import { viewCounts, viewState } from './StateViews.ts'
+import { type PauseContext, warnIfSlow } from './Steps.ts'
 
-type Apply = EncodedMachine['apply']
-type Outcome = E.Either<Error, ReturnType<Apply>>
-
-/** A command whose result is being checked. */
-interface Check {
-  readonly state: Json
-  readonly views: StateViews
-  /** Applies the command to the state or to a stand-in for it. */
-  readonly call: (state: Json) => ReturnType<Apply>
+/** The stand-ins for a leader's state, which follow it from one command to the next. */
+export interface CommandChecker extends PauseContext {
+  /** The application's machine, which does not freeze its results. */
+  readonly machine: EncodedMachine
+  /** A copy is fast to read, but a write to it is found only by comparing all of it, once per turn. */
+  copied?: { readonly state: Json; readonly copy: Json } | undefined
+  /** An estimate of the number of values in the state. */
+  values?: number
+  /** The views that have been created since the root was last dropped, and the most for one command. */
+  views?: { root?: Json; count: number; most: number } | undefined
+  /** The size up to which this turn's trials get the copy, and the calls whose trials have had it. */
+  turn?: { readonly maxValues: number; readonly calls: Call[]; hasDiffered: boolean } | undefined
 }
 
-const writeError = (path: string): Error =>
-  new Error(
-    `${path} was modified in place. The state is frozen, so that write would be lost. Copy the parts that you change`,
-  )
-
-/**
- * Applies a command to a copy of the whole state, and throws if that modifies the copy. Returns undefined if the
- * state is not JSON, or takes more than `maxSteps` to search.
- */
-export const tryOnCopy = <A>(
-  state: Json,
-  call: (copy: Json) => A,
-  maxSteps = Infinity,
-): E.Either<Error, A> | undefined => {
-  const search = runAtOnce(findNonJson({ state }), maxSteps)
-  if (search.found !== undefined || search.steps > maxSteps) return undefined
-  const copy = copyJson(state)
-  const outcome = E.tryCatch(() => call(copy), E.toError)
-  const { found } = runAtOnce(findDifference({ state }, { state: copy }))
-  if (found !== undefined) throw writeError(found.path)
-  return outcome
+/** Returns the member of a call's result that a trial on a stand-in does not repeat, if any. */
+const replay = (
+  call: Call,
+  standInFor: (state: Json) => Json,
+): 'state' | 'response' | undefined => {
+  const { writes } = viewCounts
+  const outcome = runTrial(call, standInFor(call.state))
+  // The two stand-ins share all unchanged parts, so only the parts that the command has changed are compared.
+  const expected = standInFor(call.result.state)
+  if (E.isLeft(outcome) || viewCounts.writes > writes || !isSame(expected, outcome.right.state))
+    return 'state'
+  return isSame(call.result.response, outcome.right.response) ? undefined : 'response'
 }
 
-/** Runs a trial, and throws if it writes to the state. */
-const runTrial = (check: Check): Outcome => {
-  const { state, views, call } = check
-  const outcome = E.tryCatch(
-    () => withViewSupport(views.partOf, () => call(views.viewOf(state) as Json)),
-    E.toError,
-  )
-  const written = views.takeWrite(state)
-  if (written !== undefined) throw writeError(formatPath(['state', ...written]))
-  // Native code, such as `v8.serialize`, rejects a view, and the writes after that call would go unnoticed.
-  return E.isLeft(outcome) ? (tryOnCopy(state, call) ?? outcome) : outcome
+const MIN_KEPT_VIEWS = 200_000
+
+const replayOnView = (checker: CommandChecker, call: Call) => {
+  const [views, { created }] = [(checker.views ??= { count: 0, most: 0 }), viewCounts]
+  const differs = replay(call, (state) => (views.root = viewState(state, views.root)))
+  views.count += viewCounts.created - created
+  views.most = Math.max(views.most, viewCounts.created - created)
+  // A leader would end up with a view of every row. Dropping them this rarely costs at most a quarter more.
+  if (views.count > Math.max(MIN_KEPT_VIEWS, 4 * views.most)) checker.views = undefined
+  return differs
 }
 
-/** Describes how two outcomes differ, if they do. */
-const compare = ({ views }: Check, first: Outcome, second: Outcome): string | undefined => {
-  if (E.isLeft(first))
-    return E.isLeft(second) ? undefined : `only one of them threw "${first.left.message}"`
-  if (E.isLeft(second)) return `only one of them threw "${second.left.message}"`
-  const [a, b] = [first.right, second.right]
-  const found =
-    findDisagreement({ state: a.state }, { state: b.state }, views.partOf) ??
-    findDisagreement({ response: a.response }, { response: b.response }, views.partOf)
-  return found && `${found.path} is ${found.expected} in one, and ${found.actual} in the other`
-}
-
-/** Throws if `apply` writes to the state, or if it does not repeat `outcome`. */
-const checkCommand = (check: Check, outcome: Outcome): void => {
-  const { state, call } = check
-  const trial = withSkewedClock(() => runTrial(check))
-  if (compare(check, outcome, trial) === undefined) return
-  // A correct machine can tell a view from its part, as in `row === EMPTY_ROW`, so compare like with like. A
-  // suspect state may hold a Map, which another call on that state would modify again.
-  const difference =
-    compare(check, trial, runTrial(check)) ??
-    (isSuspect(state)
-      ? undefined
-      : compare(
-          check,
-          outcome,
-          E.tryCatch(() => call(state), E.toError),
-        ))
-  // The trial may have taken another branch than the one with a write, because it caught a native error.
-  if (difference === undefined) return void tryOnCopy(state, call, CHEAP_STEPS)
-  throw new Error(
-    `two calls with the same state and command disagree: ${difference}. ` +
-      'Put timestamps and random values in the command. The servers may now have different states, in ' +
-      'which case you must replace all but one',
-  )
+const checkCall = (checker: CommandChecker, call: Call, backlog: number): string | undefined => {
+  const turn = (checker.turn ??= {
+    maxValues: Math.min(2000 + 400 * backlog, 100_000),
+    calls: [],
+    hasDiffered: false,
+  })
+  const copyOf = (state: Json): Json => {
+    const { copied } = checker
+    checker.copied = { state, copy: copyState(state, turn.maxValues, copied?.state, copied?.copy) }
+    return checker.copied.copy
+  }
+  const { values = 0 } = checker
+  const onCopy = values > turn.maxValues ? O.none : O.tryCatch(() => replay(call, copyOf))
+  if (O.isSome(onCopy)) turn.calls.push(call)
+  // The state may shrink, so the estimate decays until the copy gets another try.
+  else checker.values = values > turn.maxValues ? values - 1 : 2 * turn.maxValues
+  const differs = O.isSome(onCopy) ? onCopy.value : replayOnView(checker, call)
+  if (differs === undefined) return undefined
+  const mistake = findMistake(call, differs)
+  // An earlier write to the copy may have caused the difference, and this command may have replaced that part.
+  turn.hasDiffered ||= differs === 'state' || mistake === undefined
+  return mistake
 }
 
 const SLOW_CHECK = 'Make apply read less of the state, or test it and set checkCommands to false.'
 
 /**
- * Returns an `apply` like that in the server's settings, which also checks its command.
+ * Returns an `apply` like that in the server's settings, which also checks its command. The check is complete
+ * only after `finishTurn`.
  *
- * @param machine the application's machine, which does not freeze its results
+ * @param backlog the number of entries that the server is about to apply, which share the cost of `finishTurn`
+ * @param onMistake gets the description of a mistake that affects only the response
  */
-export const checkedApply = (context: PauseContext, machine: EncodedMachine): Apply => {
-  const nextViews = createViewCache()
-  return (before, command) => {
+export const checkedApply =
+  (
+    checker: CommandChecker,
+    index: Index,
+    backlog: number,
+    onMistake: (mistake: string) => void,
+  ): EncodedMachine['apply'] =>
+  (before, command) => {
     const state = stateFor(command, before)
-    const result = context.settings.constants.machine.apply(state, command)
-    const check: Check = {
-      state,
-      views: nextViews(),
-      call: (given) => machine.apply(given, command),
-    }
-    warnIfSlow(context, SLOW_CHECK, () => checkCommand(check, E.right(result)))
+    const result = checker.settings.constants.machine.apply(state, command)
+    const call = { apply: checker.machine.apply, index, state, command, result }
+    const mistake = warnIfSlow(checker, SLOW_CHECK, () => checkCall(checker, call, backlog))
+    if (mistake !== undefined) onMistake(mistake)
     return result
+  }
+
+/** Throws if one of this turn's commands has written to the copy, and names its entry. */
+export const finishTurn = (checker: CommandChecker): void => {
+  const { copied, turn, values = 0 } = checker
+  checker.turn = undefined
+  if (turn === undefined || turn.calls.length === 0) return
+  const found = findWrite(copied?.state, copied?.copy)
+  checker.values = Math.max(values, found.values)
+  if (found.keys === undefined && !turn.hasDiffered) return
+  checker.copied = undefined
+  for (const call of turn.calls) {
+    const tried = E.tryCatch(() => tryOnCopy(call), E.toError)
+    if (E.isLeft(tried)) throw applyError(call.index, tried.left)
   }
 }

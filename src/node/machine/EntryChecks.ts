@@ -3,7 +3,8 @@ import type { Rules } from '../../raft/Actions.ts'
 import { ApplyEntry } from '../../raft/Commitment.ts'
 import type { EncodedMachine } from '../../raft/EncodedMachine.ts'
 import type { Index } from '../../raft/Scalars.ts'
-import { tryOnCopy } from './CommandCheck.ts'
+import type { Server } from '../../raft/Server.ts'
+import { tryOnCopy } from './findMistake.ts'
 import { findNonJson, isObject } from './JsonValues.ts'
 import {
   applyError,
@@ -17,6 +18,7 @@ import { runAtOnce } from './Steps.ts'
 
 /** The entries of a new cluster that are checked as they are applied. Later checks wait for a snapshot. */
 export const FIRST_ENTRIES = 1000
+const MAX_COPIED_VALUES = 50_000
 
 type Apply = EncodedMachine['apply']
 
@@ -46,24 +48,24 @@ const withWarnings =
   }
 
 /**
- * Returns an `apply` that first tries its command on a copy of the state. A view misses a write to a part that the
+ * Returns an `apply` that first tries its command on a copy of the state. A trial misses a write to a part that the
  * machine has cached under a key such as a version, because the call on the frozen state fills that cache.
  */
 const withCopyFirst =
   ({ machine }: CheckedMachine, apply: Apply): Apply =>
   (state, command) => {
-    if (isObject(state)) tryOnCopy(state, (copy) => machine.apply(copy, command), IMMEDIATE_STEPS)
+    if (isObject(state)) tryOnCopy({ apply: machine.apply, state, command }, MAX_COPIED_VALUES)
     return apply(state, command)
   }
 
 /**
  * Returns rules whose ApplyEntry checks the first entries, and names its entry in an exception.
  *
- * @param checkedAt returns an `apply` that checks its command, if the command at an index needs that
+ * @param checkedAt returns an `apply` that checks its command, if the server's next command needs that
  */
 export const withEntryChecks = (
   checked: CheckedMachine,
-  checkedAt: (index: Index) => Apply | undefined,
+  checkedAt: (server: Server) => Apply | undefined,
   rules: Rules | undefined,
 ): Rules => {
   const checker: EntryChecker = { ...checked, nextIndex: 0, reported: new Set() }
@@ -74,7 +76,7 @@ export const withEntryChecks = (
       const index = server.lastApplied + 1
       const isFirst = index <= FIRST_ENTRIES && index >= checker.nextIndex
       const { machine } = constants
-      const checking = checkedAt(index)
+      const checking = checkedAt(server)
       const apply = isFirst
         ? withWarnings(checker, index, checking ? withCopyFirst(checker, checking) : machine.apply)
         : (checking ?? machine.apply)

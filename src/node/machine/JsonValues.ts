@@ -34,8 +34,12 @@ const isPlainObject = (value: unknown): value is Members => {
 export const isPlain = (value: unknown): value is Members =>
   Array.isArray(value) || isPlainObject(value)
 
+/** Returns true for an array without holes. Another can have a length of billions, so visit it by its keys. */
+export const isDense = (value: unknown): value is unknown[] =>
+  Array.isArray(value) && !Array.prototype.includes.call(value, undefined)
+
 /** Without the test for an own property, a missing key such as "constructor" would have a value. */
-export const memberOf = (parent: unknown, key: Key): unknown =>
+const memberOf = (parent: unknown, key: Key): unknown =>
   isObject(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined
 
 const formatKey = (key: Key): string =>
@@ -152,31 +156,18 @@ export const copyJson = <A>(value: A): A => {
 }
 
 /** A place at which two values differ, with descriptions of both. */
-export interface Difference {
+interface Difference {
   readonly path: string
   readonly expected: string
   readonly actual: string
 }
 
-export const differenceAt = (
-  keys: readonly Key[],
-  expected: unknown,
-  actual: unknown,
-): Difference => {
-  const [first, second] = [describe(expected), describe(actual)]
-  return {
-    path: formatPath(keys),
-    expected: first,
-    actual: first === second ? second.replace(/^an? /, 'another ') : second,
-  }
-}
-
-export const hasSameShape = (expected: Members, actual: unknown): actual is Members =>
+const hasSameShape = (expected: Members, actual: unknown): actual is Members =>
   Array.isArray(expected)
     ? Array.isArray(actual) && actual.length === expected.length
-    : isPlainObject(actual)
+    : isPlainObject(expected) && isPlainObject(actual)
 
-/** Returns the first place at which `other` differs from `roots`, which must have passed `findNonJson`. */
+/** Returns the first place at which `other` differs from `roots`. It may never end if both have a cycle. */
 export function* findDifference(roots: Members, other: Members): SteppedSearch<Difference> {
   const stack = [frameOf(roots, other)]
   const others = [other]
@@ -191,7 +182,9 @@ export function* findDifference(roots: Members, other: Members): SteppedSearch<D
       stack.push(frameOf(expected, actual))
       continue
     }
-    return differenceAt(stack.map(keyOf), expected, actual)
+    const [first, second] = [describe(expected), describe(actual)]
+    const another = first === second ? second.replace(/^an? /, 'another ') : second
+    return { path: formatPath(stack.map(keyOf)), expected: first, actual: another }
   }
   return undefined
 }

@@ -1,60 +1,83 @@
+/// <reference lib="esnext.temporal" />
 /**
  * Replaces a few built-in functions during the second call of `apply`. That call is synchronous, so no other code
- * sees the replacements. The check is still sound for code that has saved the originals, but slower or weaker.
+ * sees the replacements. Code that has saved the originals escapes them.
  */
 import { isPlain } from './JsonValues.ts'
+import { isCopy } from './StateCopies.ts'
+import { targetOf } from './StateViews.ts'
 
-/** Runs a task while a property has another value. */
-const withReplaced = <O extends object, K extends keyof O, A>(
-  owner: O,
-  key: K,
-  replacement: O[K],
-  task: () => A,
-): A => {
-  const original = owner[key]
+type Replacement = readonly [owner: object, key: string, value: unknown]
+
+const swap = ([owner, key, value]: Replacement): Replacement => {
+  const original: unknown = Reflect.get(owner, key)
   // Unlike an assignment, this does not throw under `node --frozen-intrinsics`.
-  Reflect.set(owner, key, replacement)
+  Reflect.set(owner, key, value)
+  return [owner, key, original]
+}
+
+/** Passes any deadline in a state, and changes every field of a date: 100 years, 40 days and 1:01:01.001. */
+const CLOCK_SKEW_MS = 36_565 * 86_400_000 + 3_661_001
+
+const RealDate = Date
+const now = (): number => RealDate.now() + CLOCK_SKEW_MS
+const LaterDate = new Proxy(RealDate, {
+  get: (target, key): unknown => (key === 'now' ? now : Reflect.get(target, key)),
+  apply: (target) => new target(now()).toString(),
+  construct: (target, given, newTarget) =>
+    Reflect.construct(target, given.length === 0 ? [now()] : given, newTarget) as Date,
+})
+
+/** Node can be built without Temporal. */
+const temporal: Partial<typeof Temporal> = 'Temporal' in globalThis ? Temporal : {}
+const { Now } = temporal
+const instant = (): Temporal.Instant => Temporal.Instant.fromEpochMilliseconds(now())
+const zoned = (zone: Temporal.TimeZoneLike = Temporal.Now.timeZoneId()) =>
+  instant().toZonedDateTimeISO(zone)
+const LaterNow: Partial<typeof Temporal.Now> = {
+  timeZoneId: () => Now?.timeZoneId() ?? 'UTC',
+  instant,
+  zonedDateTimeISO: zoned,
+  plainDateTimeISO: (zone) => zoned(zone).toPlainDateTime(),
+  plainDateISO: (zone) => zoned(zone).toPlainDate(),
+  plainTimeISO: (zone) => zoned(zone).toPlainTime(),
+}
+
+const [{ freeze, isFrozen }, clone] = [Object, structuredClone]
+const isStandIn = (value: unknown): boolean => isCopy(value) || targetOf(value) !== undefined
+
+const withoutViews = (value: unknown): unknown => {
+  const part = targetOf(value)?.part ?? value
+  if (part !== value || !isPlain(value)) return part
+  if (Array.isArray(value)) return value.map(withoutViews)
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withoutViews(each)]))
+}
+
+const FOR_COPIES: readonly Replacement[] = [
+  [globalThis, 'Date', LaterDate],
+  [temporal, 'Now', LaterNow],
+  // A stand-in must stay writable, or it would lose a write as the state does.
+  [Object, 'freeze', (value: unknown) => (isStandIn(value) ? value : freeze(value))],
+  // immer would otherwise visit the whole state for every command, to freeze it.
+  [Object, 'isFrozen', (value: unknown) => isStandIn(value) || isFrozen(value)],
+]
+
+/** `structuredClone` rejects every proxy, so cloning one row would otherwise cost a copy of the whole state. */
+const FOR_VIEWS: readonly Replacement[] = [
+  ...FOR_COPIES,
+  [
+    globalThis,
+    'structuredClone',
+    (value: unknown, options?: never) => clone(withoutViews(value), options),
+  ],
+]
+
+/** Runs a trial of `apply` on the given state or stand-in. */
+export const withTrialBuiltIns = <A>(state: unknown, task: () => A): A => {
+  const originals = (targetOf(state) === undefined ? FOR_COPIES : FOR_VIEWS).map(swap)
   try {
     return task()
   } finally {
-    Reflect.set(owner, key, original)
+    originals.forEach(swap)
   }
-}
-
-/** Runs a task with built-ins that treat a view as the part of the state that it shows. */
-export const withViewSupport = <A>(partOf: (value: unknown) => unknown, task: () => A): A => {
-  const [isFrozen, clone] = [Object.isFrozen, structuredClone]
-  const withoutViews = (value: unknown): unknown => {
-    const part = partOf(value)
-    if (part !== value || !isPlain(value)) return part
-    if (Array.isArray(value)) return value.map(withoutViews)
-    return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withoutViews(each)]))
-  }
-  // `structuredClone` rejects every proxy.
-  const clonePart: typeof clone = (value, options) =>
-    clone(withoutViews(value) as typeof value, options)
-  // On a proxy, `isFrozen` reads every member, and immer calls it for all siblings of a changed part.
-  const isPartFrozen = (value: unknown): boolean => isFrozen(partOf(value))
-  return withReplaced(globalThis, 'structuredClone', clonePart, () =>
-    withReplaced(Object, 'isFrozen', isPartFrozen, task),
-  )
-}
-
-/** Changes both a timestamp in seconds and one in milliseconds. */
-const CLOCK_SKEW_MS = 1001
-
-/**
- * Runs a task with a clock that is ahead, as another server's could be. Otherwise, two calls of an `apply` that
- * reads the clock would usually fall in the same millisecond, and agree.
- */
-export const withSkewedClock = <A>(task: () => A): A => {
-  const original = Date
-  const now = (): number => original.now() + CLOCK_SKEW_MS
-  const skewed = new Proxy(original, {
-    get: (target, key): unknown => (key === 'now' ? now : Reflect.get(target, key)),
-    apply: (target) => new target(now()).toString(),
-    construct: (target, given, newTarget) =>
-      Reflect.construct(target, given.length === 0 ? [now()] : given, newTarget) as Date,
-  })
-  return withReplaced(globalThis, 'Date', skewed, task)
 }

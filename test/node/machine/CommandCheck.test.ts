@@ -1,7 +1,6 @@
 /** A command does not succeed if its write is lost or its result can differ, and every other command does. */
 import { randomUUID } from 'node:crypto'
 import { createRequire } from 'node:module'
-import { isProxy } from 'node:util/types'
 import { deserialize, serialize } from 'node:v8'
 import { runInThisContext } from 'node:vm'
 import test from 'ava'
@@ -23,6 +22,9 @@ const bankOf = (rows = 20) => ({
 })
 type Bank = ReturnType<typeof bankOf>
 type Update = (bank: Bank) => unknown
+
+/** The numbers of rows for which a single command's trial gets a copy of the state, and a view. */
+const SIZES = [20, 3000]
 
 const machineOf = (update: Update, initial = bankOf()) =>
   untypedMachine(initial, (bank) => ({ state: update(bank), response: 'ok' }))
@@ -80,10 +82,7 @@ const LOST_WRITES: Record<string, readonly [Update, string]> = {
       ),
     BALANCE,
   ],
-  'a write that an inherited member blocks': [
-    sloppy('Object.create(bank.account).balance = 1'),
-    BALANCE,
-  ],
+  'a named property of an array': [sloppy('bank.rows.total = 1'), 'state.rows.total'],
   'a write after immer': [
     (bank) => deposit(produce(bank, (draft) => void draft.rows.push({ id: 0 }))),
     BALANCE,
@@ -92,22 +91,51 @@ const LOST_WRITES: Record<string, readonly [Update, string]> = {
 
 for (const [name, [update, path]] of Object.entries(LOST_WRITES))
   test(`a command does not succeed if it loses ${name}`, async (t) => {
-    const { propose, stopped } = await startSoleVoter(t, machineOf(update), oldLog())
-    t.like(await propose(1), { left: { _tag: 'OutcomeUnknown' } })
-    const { message } = await t.throwsAsync(stopped)
-    t.is(message.split(' in place.')[0], `apply failed at entry 1002: ${path} was modified`)
+    for (const rows of SIZES) {
+      const { propose, stopped } = await startSoleVoter(
+        t,
+        machineOf(update, bankOf(rows)),
+        oldLog(),
+      )
+      t.like(await propose(1), { left: { _tag: 'OutcomeUnknown' } })
+      const { message } = await t.throwsAsync(stopped)
+      const expected = path.replace('[20]', `[${rows}]`)
+      t.is(message.split(' in place.')[0], `apply failed at entry 1002: ${expected} was modified`)
+    }
   })
 
-test('a lost write is found in a large state, without a look at its other parts', async (t) => {
+test('in a large state, a correct command is checked without a look at the other parts, and a lost write is found', async (t) => {
   let reads = 0
   const initial = bankOf(60_000)
-  Object.defineProperty(initial.rows[0], 'id', { get: () => ++reads, enumerable: true })
-  const { propose, stopped } = await startSoleVoter(t, machineOf(deposit, initial), oldLog())
+  Object.defineProperty(initial.rows[0], 'id', { get: () => ++reads && 0, enumerable: true })
+  const machine = untypedMachine(initial, (bank, isFaulty: boolean) => ({
+    state: isFaulty ? deposit(bank) : increment(bank),
+    response: 'ok',
+  }))
+  const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
   reads = 0
-  t.true(E.isLeft(await propose(1)))
-  await t.throwsAsync(stopped, { message: /entry 1002: state.account.balance was modified/ })
+  t.deepEqual(await propose(false), E.right('ok'))
   t.is(reads, 0)
+  t.true(E.isLeft(await propose(true)))
+  await t.throwsAsync(stopped, { message: /entry 1003: state.account.balance was modified/ })
 })
+
+for (const [name, last] of Object.entries<Update>({
+  leaves: (bank) => bank,
+  copies: (bank) => ({ ...bank, account: { ...bank.account } }),
+  moves: (bank) => ({ rows: bank.rows, archive: [bank.account] }),
+}))
+  test(`a lost write among concurrent commands is named by its entry, if a later one ${name} that part`, async (t) => {
+    const updates = [increment, increment, deposit, last]
+    const machine = untypedMachine(bankOf(), (bank, k: number) => ({
+      state: updates[k]?.(bank),
+      response: 'ok',
+    }))
+    const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
+    const results = await Promise.all(updates.map((_, k) => propose(k)))
+    t.like(results[2], { left: { _tag: 'OutcomeUnknown' } })
+    await t.throwsAsync(stopped, { message: /entry 1004: state.account.balance was modified/ })
+  })
 
 test('a write to a cached part is found in the first entries', async (t) => {
   let cached: Bank['account'] | undefined
@@ -117,27 +145,32 @@ test('a write to a cached part is found in the first entries', async (t) => {
   await t.throwsAsync(stopped, { message: /entry 2: state.account.balance was modified/ })
 })
 
-test('the check reuses an index that is cached by identity, and reads only the start of a destructured array', async (t) => {
-  const sizes = new WeakMap<object, number>()
-  const counts = { builds: 0, reads: 0 }
-  const initial = bankOf()
-  const row = { id: 19 }
-  Object.defineProperty(initial.rows, 19, { get: () => ++counts.reads && row, enumerable: true })
-  const update: Update = (bank) => {
-    if (!sizes.has(bank.rows)) sizes.set(bank.rows, ++counts.builds && bank.rows.length)
-    const [first] = bank.rows
-    return { ...bank, first }
+test('the check reuses an index that is cached by identity, and finds a write through it', async (t) => {
+  for (const rows of SIZES) {
+    const indexes = new WeakMap<object, Map<number, object>>()
+    let builds = 0
+    const machine = untypedMachine(bankOf(rows), (bank, isFaulty: boolean) => {
+      if (!indexes.has(bank.rows)) {
+        builds++
+        indexes.set(bank.rows, new Map(bank.rows.map((row) => [row.id, row])))
+      }
+      if (isFaulty) set(indexes.get(bank.rows)?.get(7), 'id', -1)
+      return { state: increment(bank), response: 'ok' }
+    })
+    const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
+    for (let k = 0; k < 5; k++) await propose(false)
+    t.is(builds, 2)
+    t.true(E.isLeft(await propose(true)))
+    await t.throwsAsync(stopped, { message: /entry 1007: state.rows\[7\].id was modified/ })
   }
-  const { propose } = await startSoleVoter(t, machineOf(update, initial), oldLog())
-  counts.reads = 0
-  for (let k = 0; k < 5; k++) await propose(1)
-  t.deepEqual(counts, { builds: 2, reads: 0 })
 })
 
 const counted = (result: (calls: number) => unknown): Update => {
   let calls = 0
   return () => result(calls++)
 }
+
+const DEADLINE = Date.now() + 365 * 86_400_000
 
 const DISAGREEMENTS: Record<string, readonly [Update, RegExp]> = {
   randomUUID: [() => ({ id: randomUUID() }), /state.id is a string in one, and another string in/],
@@ -149,11 +182,23 @@ const DISAGREEMENTS: Record<string, readonly [Update, RegExp]> = {
   'new Date': [() => [new Date().toISOString()], /state\[0\] is a string in one/],
   'a Date': [() => [new Date()], /state\[0\] is an instance of Date in one/],
   'Date()': [() => Date(), /state is a string in one, and another string/],
+  'a deadline': [() => Date.now() < DEADLINE, /state is true in one, and false in/],
+  'Temporal.Now.instant': [
+    () => Math.floor(Temporal.Now.instant().epochMilliseconds / 1000),
+    /state is \d+ in one/,
+  ],
+  'the date from Temporal.Now': [() => Temporal.Now.plainDateISO('UTC').year, /state is \d+ in/],
+  'the time from Temporal.Now': [() => Temporal.Now.plainTimeISO().hour, /state is \d+ in/],
+  'both from Temporal.Now': [() => Temporal.Now.plainDateTimeISO().year, /state is \d+ in/],
+  'a write that an inherited member blocks': [
+    sloppy('const scope = Object.create(bank.account); scope.balance = 1; return scope.balance'),
+    /state is 0 in one, and 1 in/,
+  ],
   'the order of keys': [
     counted((calls) => (calls % 2 ? { a: 1, b: 1 } : { b: 1, a: 1 })),
-    /state is an object in one, and another object/,
+    /state has its keys in another order/,
   ],
-  'an alternating value': [counted((calls) => calls % 2), /state is 1 in one, and 0 in/],
+  'an alternating value': [counted((calls) => calls % 2), /state is 0 in one, and 1 in/],
   'its first call': [counted((calls) => calls === 0), /state is true in one, and false in/],
   'an exception': [
     counted((calls) => calls === 0 || JSON.parse('')),
@@ -169,11 +214,76 @@ for (const [name, [update, pattern]] of Object.entries(DISAGREEMENTS))
     t.regex(message, /^apply failed at entry 1002: two calls .* disagree: .* in the command\./)
   })
 
-test('a command does not succeed if only its response is random', async (t) => {
-  const machine = untypedMachine(0, (state) => ({ state, response: randomUUID() }))
-  const { propose, stopped } = await startSoleVoter(t, machine)
-  t.true(E.isLeft(await propose(1)))
-  await t.throwsAsync(stopped, { message: /disagree: response is a string/ })
+const [EMPTY, DEFAULT_ROW] = [[], { balance: 0 }]
+type Table = Record<string, unknown>
+
+/** The first command prepares the mistake in the second, which a restart or a snapshot between them would reveal. */
+const SEQUENCES: Record<string, readonly [Table, (table: Table) => Table, RegExp]> = {
+  'a lease': [
+    { until: DEADLINE, owner: 'a' },
+    (table) => (Date.now() < Number(table['until']) ? table : { ...table, owner: 'b' }),
+    /state.owner is a string in one, and another string/,
+  ],
+  'a dictionary without a prototype': [
+    { byName: Object.groupBy(['ann'], String) },
+    (table) => ({ ...table, isFree: !('constructor' in (table['byName'] as object)) }),
+    /state.isFree is true in one, and false .* Object.hasOwn/,
+  ],
+  'the identity of a constant': [
+    { queue: EMPTY },
+    (table) => ({ ...table, isIdle: table['queue'] === EMPTY }),
+    /state.isIdle is true in one, and false .* by identity/,
+  ],
+  'the identity of a shared row': [
+    { first: DEFAULT_ROW, all: [DEFAULT_ROW] },
+    (table) => ({ ...table, position: (table['all'] as unknown[]).indexOf(table['first']) }),
+    /state.position is 0 in one, and -1/,
+  ],
+  'a write to a constant in the state': [
+    { ann: DEFAULT_ROW },
+    (table) => set({ ...table }, 'ann.balance', 100),
+    /state.ann.balance was modified/,
+  ],
+}
+
+for (const [name, [added, update, message]] of Object.entries(SEQUENCES))
+  test(`a command does not succeed if it depends on ${name}, even from the same turn`, async (t) => {
+    for (const rows of SIZES) {
+      const machine = untypedMachine<Table>(bankOf(rows), (table, isSecond: boolean) => ({
+        state: isSecond ? update(table) : { ...table, ...added },
+        response: 'ok',
+      }))
+      const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
+      const [, second] = await Promise.all([propose(false), propose(true)])
+      t.like(second, { left: { _tag: 'OutcomeUnknown' } })
+      t.regex((await t.throwsAsync(stopped, { message })).message, /^apply failed at entry 1003:/)
+    }
+  })
+
+test('if only a response differs, its command and the retries fail, and no server stops', async (t) => {
+  const stored: unknown[] = []
+  const machine = untypedMachine(0, (count, isFaulty: boolean) => ({
+    state: count + 1,
+    response: { at: isFaulty ? Date.now() : 0 },
+  }))
+  const assertNamed = (result: unknown): void => {
+    t.like(result, { left: { _tag: 'ResponseNotSaved' } })
+    t.regex(JSON.stringify(result), /"message":"two calls .* disagree: response.at is \d+ in one/)
+  }
+  const first = await startSoleVoter(t, machine, stored)
+  const session = { clientId: await onLeader([first], first.openSession), sequenceNum: 1 }
+  const [before, faulty, after] = await Promise.all(
+    [false, true, false].map((c) => first.propose(c)),
+  )
+  assertNamed(faulty)
+  t.deepEqual([before, after], [E.right({ at: 0 }), E.right({ at: 0 })])
+  t.regex(first.warnings[0] ?? '', /^at entry 4, two calls/)
+  for (let k = 0; k < 3; k++) assertNamed(await first.propose(true, session))
+  await first.stop()
+  const second = await startSoleVoter(t, machine, stored)
+  assertNamed(await second.propose(true, session))
+  t.deepEqual(await second.propose(false, { ...session, sequenceNum: 2 }), E.right({ at: 0 }))
+  t.is(await second.read(), 5)
 })
 
 const withBalance = (bank: Bank, balance: number): Bank => ({ ...bank, account: { balance } })
@@ -186,8 +296,7 @@ const deepFreeze = <A>(value: A): A => {
   return Object.freeze(value)
 }
 
-const SHARED = bankOf()
-const { isFrozen } = Object
+const { freeze, isFrozen } = Object
 
 const CORRECT: Record<string, Update> = {
   immer: (bank) => produce(bank, (draft) => void draft.account.balance++),
@@ -199,8 +308,10 @@ const CORRECT: Record<string, Update> = {
   "lodash's cloneDeep": (bank) => incrementInPlace(cloneDeep(bank)),
   'JSON.stringify': (bank) => incrementInPlace(JSON.parse(JSON.stringify(bank)) as Bank),
   'its own freezing': (bank) => deepFreeze(increment(bank)),
-  'a saved Object.isFrozen': (bank) => (isFrozen(bank.rows) ? increment(bank) : bank),
-  'the identity of a constant': (bank) => (bank.rows === SHARED.rows ? increment(bank) : bank),
+  'a saved Object.freeze': (bank) => increment(isFrozen(bank) ? bank : freeze(bank)),
+  'Object.isFrozen': (bank) => (Object.isFrozen(bank.rows) ? increment(bank) : bank),
+  'identity as an optimization': (bank) =>
+    increment(bank.rows === EMPTY ? bank : { ...bank, rows: [...bank.rows] }),
   'the identity of a row': (bank) =>
     bank.rows.indexOf(bank.rows.filter(({ id }) => id === 7)[0] ?? { id: 0 }) === 7 &&
     increment(bank),
@@ -216,12 +327,34 @@ const CORRECT: Record<string, Update> = {
 
 for (const [name, update] of Object.entries(CORRECT))
   test(`a machine that uses ${name} passes the check`, async (t) => {
-    const { propose, read } = await startSoleVoter(t, machineOf(update, SHARED))
-    for (let k = 0; k < 3; k++) t.deepEqual(await propose(1), E.right('ok'))
-    const state = await read()
-    t.deepEqual(state, withBalance(SHARED, 3))
-    t.notThrows(() => structuredClone(state), 'the state has a view')
+    for (const initial of SIZES.map(bankOf)) {
+      const { propose, read } = await startSoleVoter(t, machineOf(update, initial), oldLog())
+      for (let k = 0; k < 3; k++) t.deepEqual(await propose(1), E.right('ok'))
+      const state = await read()
+      t.deepEqual(state, withBalance(initial, 3))
+      t.notThrows(() => structuredClone(state), 'the state has a view')
+    }
   })
+
+test('a correct command takes two calls, also if rows are inserted, removed or sorted', async (t) => {
+  const updates: ((rows: Bank['rows']) => Bank['rows'])[] = [
+    (rows) => [{ id: -1 }, { id: -2 }, ...rows],
+    (rows) => rows.filter(({ id }) => id % 7 !== 3),
+    (rows) => rows.toSorted((a, b) => b.id - a.id),
+    (rows) => produce(rows, (draft) => void draft.splice(2, 1, { id: 0 })),
+    (rows) => structuredClone(rows),
+  ]
+  for (const size of SIZES) {
+    let calls = 0
+    const machine = untypedMachine(bankOf(size), (bank, k: number) => {
+      calls++
+      return { state: { ...bank, rows: updates[k]?.(bank.rows) }, response: bank.rows[2] }
+    })
+    const { propose } = await startSoleVoter(t, machine, oldLog())
+    for (const k of updates.keys()) t.true(E.isRight(await propose(k)))
+    t.is(calls, 2 * updates.length)
+  }
+})
 
 test('the check does not modify a Map in the state a second time', async (t) => {
   const machine = untypedMachine<{ counts?: Map<string, number> }>(
@@ -237,10 +370,11 @@ test('the check does not modify a Map in the state a second time', async (t) => 
 })
 
 test('the check restores the built-in functions, even if apply throws', async (t) => {
-  const builtIns = () => [Date, structuredClone, Object.isFrozen]
+  const builtIns = () => [Date, Temporal.Now, structuredClone, Object.freeze, Object.isFrozen]
   const before = builtIns()
-  const update: Update = (bank) => (isProxy(bank) ? JSON.parse('') : bank)
-  await (await startSoleVoter(t, machineOf(update))).propose(1)
+  const update = counted((calls) => calls === 0 || JSON.parse(''))
+  const { propose } = await startSoleVoter(t, machineOf(update, bankOf(3000)), oldLog())
+  t.true(E.isLeft(await propose(1)))
   t.true(builtIns().every((each, k) => each === before[k]))
 })
 
