@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -17,10 +18,12 @@ const ROUND_MS = 1000
 const listOf = <A>(length: number, each: (k: number) => A): A[] =>
   Array.from({ length }, (_, k) => each(k))
 
-const machineOf = <S>(initial: S, update: (state: S, k: number) => S) =>
-  untypedMachine(initial, (state, k: number) => ({ state: update(state, k), response: null }))
+const cpuMs = (): number => {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}
 
-/** Returns the commands per second of a sole voter with a journal, after a warm-up. */
+/** Returns the commands per CPU second of a sole voter with a journal, after a warm-up. */
 const measure = async <S extends Json, C extends Json, R extends Json>(
   machine: StateMachine<S, C, R>,
   commandOf: (k: number) => C,
@@ -32,13 +35,13 @@ const measure = async <S extends Json, C extends Json, R extends Json>(
   const settings = { id: 's1', storage, transport, trace: '', warn: ignoreWarning }
   const node = await startNode({ ...settings, machine, checkCommands })
   const run = async (): Promise<number> => {
-    const startMs = performance.now()
+    const startMs = cpuMs()
     let done = 0
-    for (; done < 3 * CLIENTS || performance.now() - startMs < ROUND_MS; done += CLIENTS) {
+    for (; done < 3 * CLIENTS || cpuMs() - startMs < ROUND_MS; done += CLIENTS) {
       const results = await Promise.all(listOf(CLIENTS, (k) => node.propose(commandOf(done + k))))
       if (results.some(E.isLeft)) throw new Error('a command failed')
     }
-    return (1000 * done) / (performance.now() - startMs)
+    return (1000 * done) / (cpuMs() - startMs)
   }
   try {
     await onLeader([node], node.read)
@@ -50,38 +53,59 @@ const measure = async <S extends Json, C extends Json, R extends Json>(
   }
 }
 
-const compare = async <S extends Json, C extends Json, R extends Json>(
-  name: string,
-  machine: StateMachine<S, C, R>,
-  commandOf: (k: number) => C,
-): Promise<void> => {
-  const rounds = []
-  for (let k = 0; k < ROUNDS; k++) {
-    const off = await measure(machine, commandOf, false)
-    const on = await measure(machine, commandOf, true)
-    rounds.push({ off, on, ratio: on / off })
-  }
-  const median = rounds.toSorted((a, b) => a.ratio - b.ratio)[ROUNDS >> 1]
-  if (median === undefined) return
-  const { off, on, ratio } = median
-  printTableRow(name, count(Math.round(off)), count(Math.round(on)), ratio.toFixed(2))
+type Measure = (checkCommands: boolean) => Promise<number>
+
+const measureUpdate =
+  <S>(initial: () => S, update: (state: S, k: number) => S): Measure =>
+  (checkCommands) =>
+    measure(
+      untypedMachine(initial(), (state, k: number) => ({
+        state: update(state, k),
+        response: null,
+      })),
+      (k) => k,
+      checkCommands,
+    )
+
+const MACHINES: Readonly<Record<string, Measure>> = {
+  'The example store': (checkCommands) =>
+    measure(store, (k): StoreWrite[] => [['set', `key${k % 5000}`, `value${k}`]], checkCommands),
+  '256 buckets of 40 rows': measureUpdate(
+    () => listOf(256, () => listOf(40, (k) => [`k${k}`, 0])),
+    (table, k) =>
+      table.with(k % 256, [...(table[k % 256] ?? []).filter(([key]) => key !== 'k1'), ['k1', k]]),
+  ),
+  '100 lists of 100, with immer': measureUpdate(
+    () => listOf(100, () => listOf(100, () => ({ value: 0 }))),
+    (table, k) =>
+      produce(table, (draft) => void Object.assign(draft[k % 100]?.[7] ?? {}, { value: k })),
+  ),
+  'One object with 1,000 keys': measureUpdate(
+    () => Object.fromEntries(listOf(1000, (k) => [`k${k}`, 0])),
+    (table, k) => ({ ...table, [`k${k % 1000}`]: k }),
+  ),
 }
 
+/** V8 optimizes `apply` for the objects that it has seen, so a checked run would slow a later unchecked one. */
+const measureInProcess = (name: string, checkCommands: boolean): number =>
+  Number(execFileSync(process.execPath, [import.meta.filename, name, String(checkCommands)]))
+
 /** Prints the throughput of some typical machines, without and with `checkCommands`. */
-export const compareChecking = async (): Promise<void> => {
-  printTableHeader(`Commands per second, ${CLIENTS} clients`, 'Not checked', 'Checked', 'Ratio')
-  await compare('The example store', store, (k): StoreWrite[] => [
-    ['set', `key${k % 5000}`, `value${k}`],
-  ])
-  const buckets = listOf(256, () => listOf(40, (k) => [`k${k}`, 0]))
-  const replaceRow = (table: typeof buckets, k: number) =>
-    table.with(k % 256, [...(table[k % 256] ?? []).filter(([key]) => key !== 'k1'), ['k1', k]])
-  await compare('256 buckets of 40 rows', machineOf(buckets, replaceRow), (k) => k)
-  const pages = listOf(100, () => listOf(100, () => ({ value: 0 })))
-  const editRow = (table: typeof pages, k: number) =>
-    produce(table, (draft) => void Object.assign(draft[k % 100]?.[7] ?? {}, { value: k }))
-  await compare('100 lists of 100, with immer', machineOf(pages, editRow), (k) => k)
-  const flat = Object.fromEntries(listOf(1000, (k) => [`k${k}`, 0]))
-  const setKey = (table: typeof flat, k: number) => ({ ...table, [`k${k % 1000}`]: k })
-  await compare('One object with 1,000 keys', machineOf(flat, setKey), (k) => k)
+export const compareChecking = (): void => {
+  printTableHeader(`Commands per CPU second, ${CLIENTS} clients`, 'Not checked', 'Checked', 'Ratio')
+  for (const name of Object.keys(MACHINES)) {
+    const rounds = listOf(ROUNDS, () => ({
+      off: measureInProcess(name, false),
+      on: measureInProcess(name, true),
+    }))
+    const median = rounds.toSorted((a, b) => a.on / a.off - b.on / b.off)[ROUNDS >> 1]
+    if (median === undefined) return
+    const { off, on } = median
+    printTableRow(name, count(Math.round(off)), count(Math.round(on)), (on / off).toFixed(2))
+  }
+}
+
+if (import.meta.main) {
+  const [name = '', checkCommands] = process.argv.slice(2)
+  process.stdout.write(String(await MACHINES[name]?.(checkCommands === 'true')))
 }

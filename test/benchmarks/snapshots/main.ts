@@ -129,7 +129,7 @@ export const main = async (args: readonly string[]): Promise<number> => {
     const rounds = parseIntegerOption('rounds', values.rounds, 0)
     compareFreezing()
     printLine('')
-    await compareChecking()
+    compareChecking()
     const passed = megabytes === 0 || (await compareLargeState(megabytes, values.baseline))
     if (rounds > 0) await compareThroughput(rounds, values.baseline)
     return passed ? 0 : 1

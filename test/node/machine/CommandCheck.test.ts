@@ -109,7 +109,7 @@ test('in a large state, a correct command is checked without a look at the other
   const initial = bankOf(60_000)
   Object.defineProperty(initial.rows[0], 'id', { get: () => ++reads && 0, enumerable: true })
   const machine = untypedMachine(initial, (bank, isFaulty: boolean) => ({
-    state: isFaulty ? deposit(bank) : increment(bank),
+    state: isFaulty ? deposit(bank) : withBalance(bank, 5),
     response: 'ok',
   }))
   const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
@@ -398,7 +398,8 @@ test('a journal with a lost write opens, and recovery calls apply once', async (
   t.is(calls, 1)
 })
 
-test('a follower calls apply once', async (t) => {
+// If other tests stalled the leader until it stepped down, this follower would never let it be elected again.
+test.serial('a follower calls apply once', async (t) => {
   const { transport } = memoryNetwork()
   const calls = { s1: 0, s2: 0 }
   const start = async (id: 's1' | 's2', electionTimeoutMs: number) => {

@@ -267,7 +267,7 @@ for (const [command, machine, warning] of [
     await eventually(() => hasCheckpoint(storage))
     const hasCommand = () => JSON.stringify(storage.recover()).includes(command)
     await repeat(command)
-    t.regex(await eventually(() => warnings[0]), warning)
+    t.regex(await eventually(() => warnings.find((each) => each.includes('snapshot'))), warning)
     t.true(hasCommand())
     await repeat('reset')
     await eventually(() => !hasCommand())
