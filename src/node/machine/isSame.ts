@@ -13,21 +13,25 @@ const areSame = (first: readonly unknown[], second: readonly unknown[], depth: n
 const storedEntries = (object: Members): readonly unknown[] =>
   Object.entries(object).flatMap((entry) => (entry[1] === undefined ? [] : entry))
 
-const compare = (one: unknown, other: unknown, depth: number): boolean => {
-  if (!isObject(one) || !isObject(other)) return typeof one === 'function' || Object.is(one, other)
-  const [a, b] = [targetOf(one), targetOf(other)]
-  if ((a?.part ?? one) === (b?.part ?? other)) return true
-  const [first, second] = [a?.copy ?? a?.part ?? one, b?.copy ?? b?.part ?? other]
-  if (isDense(first) && isDense(second))
-    return areSame(Array.from(first), Array.from(second), depth)
-  if (!isPlain(first) || !isPlain(second))
-    return (!isPlain(second) && isCopy(second)) || JSON.stringify(first) === JSON.stringify(second)
-  if (Array.isArray(first) !== Array.isArray(second)) return false
+const compareMembers = (first: Members, second: Members, depth: number): boolean => {
   // A later command can see the order of the keys.
   const [keys, otherKeys] = [Object.keys(first), Object.keys(second)]
   return keys.length === otherKeys.length && keys.every((key, k) => key === otherKeys[k])
     ? areSame(Object.values(first), Object.values(second), depth)
     : areSame(storedEntries(first), storedEntries(second), depth)
+}
+
+const compare = (one: unknown, other: unknown, depth: number): boolean => {
+  if (!isObject(one) || !isObject(other)) return typeof one === 'function' || Object.is(one, other)
+  const a = targetOf(one) ?? { part: one, copy: one }
+  const b = targetOf(other) ?? { part: other, copy: other }
+  if (a.part === b.part) return true
+  const [first, second] = [a.copy ?? a.part, b.copy ?? b.part]
+  if (isDense(first) && isDense(second))
+    return areSame(Array.from(first), Array.from(second), depth)
+  if (!isPlain(first) || !isPlain(second))
+    return (!isPlain(second) && isCopy(second)) || JSON.stringify(first) === JSON.stringify(second)
+  return Array.isArray(first) === Array.isArray(second) && compareMembers(first, second, depth)
 }
 
 /**

@@ -1,6 +1,5 @@
 /** When a server writes its state, and what it recovers if it has not written it yet. */
 import { mock } from 'node:test'
-import { isProxy } from 'node:util/types'
 import ava, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import * as io from 'io-ts'
@@ -121,8 +120,8 @@ test('the interval between checkpoints grows with the state, and shrinks with th
 test('a restart replays only about a second of slow commands', async (t) => {
   const storage = memoryStorage(identity)
   const apply: Rows['apply'] = (state, command) => {
-    // Ignore the leader's extra calls, which get a copy or a view of the state.
-    if (Object.isFrozen(state) && !isProxy(state)) advance(command)
+    // Ignore the leader's extra calls, whose stand-ins only pretend to be frozen.
+    if (!Object.isExtensible(state)) advance(command)
     return { state, response: 0 }
   }
   const { node } = await start(t, storage, { ...rows, apply }, 10_000)
