@@ -62,7 +62,7 @@ export interface CommandIndex {
 const MAX_TERMS = 16
 
 /** An entry's content. The hash is null if the entry is not a command. */
-export interface Appended {
+interface Appended {
   readonly term: number
   readonly hash: number | null
   readonly clientId?: number | undefined
@@ -126,6 +126,11 @@ const createAppendLog = (monitor: MonitorState) => {
       at: locationOf(at),
     })
   }
+  /** No client of the server waits any longer for an entry that a crash has hidden. */
+  const forgetUnshown = (own: Appends): void => {
+    hasHiddenEntries ||= own.unshownInTerm !== undefined
+    own.unshownInTerm = undefined
+  }
   const add = (step: MonitoredStep): void => {
     const { server, line, leaderTerm: term, actions } = step
     const own = servers.get(server.id) as Appends
@@ -138,9 +143,7 @@ const createAppendLog = (monitor: MonitorState) => {
       if (own.unshownInTerm === term) own.unshownInTerm = undefined
       if (own.length === length && hasRequest) refusals.add(step)
     } else if (step.restarts) {
-      // No client waits any longer for an entry that the crash has hidden.
-      hasHiddenEntries ||= own.unshownInTerm !== undefined
-      own.unshownInTerm = undefined
+      forgetUnshown(own)
     } else if (hasRequest) {
       if ((step.state.role ?? 'Leader') === 'Leader') own.unshownInTerm ??= server.minTerm
       else refusals.add(step)

@@ -178,6 +178,10 @@ const checkFreshness = (monitor: MonitorState, step: MonitoredStep, read: Pendin
   ])
 }
 
+/** Returns true if a read began before its server led `term`, and may have its read index from an earlier term. */
+const precedesTerm = (read: PendingRead | undefined, term: number): boolean =>
+  read?.onFollower === true || (read?.progress?.term ?? term) !== term
+
 const checkOwnCommit = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { server, state, at } = step
   const { commitIndex } = state
@@ -243,8 +247,8 @@ export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => 
   for (const read of served) {
     if (read === undefined) count(monitor.findings, 'ReadFreshness', 'readStart')
     else checkFreshness(monitor, step, read)
-    // A read that began on a follower may have gotten its read index from an earlier leader.
-    if (ledTerm !== undefined && read?.onFollower !== true) checkOwnCommit(monitor, step, ledTerm)
+    if (ledTerm !== undefined && !precedesTerm(read, ledTerm))
+      checkOwnCommit(monitor, step, ledTerm)
   }
   // A server that has forgotten a later term can confirm a deposed leader.
   if (step.line.diskLost === true) monitor.unreliableRoundAt ??= at

@@ -1,5 +1,6 @@
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
+import type { ReadMarks } from '../../src/trace/Requests.ts'
 import { follower, leader, monitorLines } from './ScriptedTraces.ts'
 
 const at = (commitIndex: number, lastApplied: number) => ({ commitIndex, lastApplied })
@@ -126,4 +127,18 @@ test('a crash during a lease read does not make the read look stale', (t) => {
     state: { role: 'Follower', currentTerm: 1, commitIndex: 0, lastApplied: 0 },
   } as const
   t.is(freshness('real-time', leader('s1', 1, [1], at(1, 1)), crashed).violated, 0)
+})
+
+test('a leader may serve a read from its earlier term before it commits in the new one', (t) => {
+  const inTerm = (term: number, log: readonly number[], reads: ReadMarks): TraceLine => ({
+    ...leader('s1', term, log, { commitIndex: 1, lastApplied: 1 }),
+    reads,
+  })
+  const servesIn = (begunIn: number) =>
+    monitorLines([
+      inTerm(1, [1, 1], begunIn === 1 ? { begun: ['r'] } : {}),
+      inTerm(3, [1, 1, 3], begunIn === 3 ? { begun: ['r'] } : {}),
+      inTerm(3, [1, 1, 3], { served: ['r'] }),
+    ]).rules.ReadAfterOwnCommit.violated
+  t.deepEqual([servesIn(1), servesIn(3)], [0, 1])
 })
