@@ -126,6 +126,13 @@ test('a superseded request may get the response to the latest one', async (t) =>
   t.like(await replay(cached, [...lines, expected]), { code: 0 })
 })
 
+test('a state machine that skips the next request of a session is reported', async (t) => {
+  const core = service()
+  const skipping: Responder = (line) => core(line).replaceAll('"executed":"x"', '"executed":null')
+  const { stdout } = await replay(skipping, [...registered, session(1, 'x'), ALL], '--fail-fast')
+  t.regex(stdout, /s1 executed the wrong commands[^]*An open session executes its next request/)
+})
+
 test('a follower gets no request unless the adapter has the capability', async (t) => {
   const { code, stdout } = await replay(basic(), [...elected, command('s2', 'x')])
   t.is(code, 3)
