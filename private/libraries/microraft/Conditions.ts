@@ -159,6 +159,11 @@ export const failsInConstructor = ({ failure }: RunResult): boolean =>
   failure?.kind === 'crash' &&
   /RaftState\.installGroupMembers.*\n.*RaftState\.<init>/.test(failure.stderr)
 
+/** Returns true if the retry of a leadership transfer threw, because the leader no longer tracks its target. */
+export const transfersToRemovedMember = ({ failure }: RunResult): boolean =>
+  failure?.kind === 'crash' &&
+  /getFollowerState.* is null\n.*TransferLeadershipTask\.transferLeadership/.test(failure.stderr)
+
 /** Returns true if no server leads, and the one with the best log is still denied pre-votes for its term. */
 export const missesHigherTerm = (run: RunResult): boolean => {
   const states = finalStatesOf(run)

@@ -39,7 +39,7 @@ export const microRaft: Library = {
     'committed-by-unusual-quorum':
       'With an even number of voters above two, half of them can commit an entry. This is safe while the membership is fixed. Otherwise, the run counts as a bug.',
     ...because(
-      'During a leadership transfer, a leader accepts a membership change, and also commands while a change is uncommitted (`RaftNodeImpl.canReplicateNewOperation`). This can only delay the transfer. The names are accepted only in these two cases, and only if the request would be allowed without the transfer.',
+      'During a leadership transfer, a leader accepts a membership change, and also commands while a change is uncommitted (`RaftNodeImpl.canReplicateNewOperation`). This can disrupt only the transfer. The names are accepted only in these two cases, and only if the request would be allowed without the transfer.',
       'entry-appended-without-cause',
       'membership-changed-early',
     ),
@@ -149,5 +149,6 @@ export const microRaft: Library = {
       reproduce: reproducer('DeniedPreVote'),
     },
   ],
+  uncountedFindings: [{ pattern: /^crash$/, condition: conditions.transfersToRemovedMember }],
   build: buildAdapter,
 }

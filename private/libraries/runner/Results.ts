@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gallery } from '../../../src/fuzz/gallery/Gallery.ts'
 import { type GalleryBug, lacksCapability } from '../../../src/fuzz/gallery/GalleryBug.ts'
+import { cannotRequest } from '../../../src/fuzz/gallery/ReadSteps.ts'
 import { NO_VALUES } from '../../../src/fuzz/gallery/Requests.ts'
 import { NO_RESULTS } from '../../../src/fuzz/gallery/Results.ts'
 import { isExplained } from './Attribution.ts'
@@ -24,10 +25,11 @@ export const savedResultsOf = (library: Library): LibraryResults =>
 
 export const hasResult = (outcome = ''): boolean => /^(not )?affected$/.test(outcome)
 
-/** The reasons for which a test does not run unless a harness reports more about its clients. */
+/** The reasons for which a test does not run unless a harness follows its clients and its state machine more closely. */
 const NEEDS_MORE_FROM_HARNESS: readonly string[] = [
   NO_RESULTS,
   NO_VALUES,
+  cannotRequest('ApplyEntry'),
   lacksCapability('answers'),
   lacksCapability('anyRole'),
 ]
