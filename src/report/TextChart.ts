@@ -1,7 +1,13 @@
 /** Draws a short run as a message chart in plain text, with one lane per server and one row per step. */
 import { observedLastIndex } from '../check/observed/Observation.ts'
 import { withoutPadding } from '../fuzz/CommandPadding.ts'
-import { asRequested, forwarderOf, isClientStep, lostMessageOf } from '../fuzz/Transcript.ts'
+import {
+  asRequested,
+  forwarderOf,
+  hasNoInput,
+  isClientStep,
+  lostMessageOf,
+} from '../fuzz/Transcript.ts'
 import type { ObservedMessage, ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { commandOf, servedIds } from '../trace/Requests.ts'
@@ -159,10 +165,14 @@ export const showTextChart = (
   const states = new Map<string, ObservedState>()
   const rows = lines.map(withClientInput).map((line, k) => {
     const before = states.get(line.server) ?? INITIAL_STATE
-    states.set(line.server, line.state ?? before)
+    // The state of a step that was split into several lines is complete only on the last of them.
+    const next = lines[k + 1]
+    const isPartial = next?.server === line.server && hasNoInput(next) && !line.state?.role
+    const state = isPartial ? before : (line.state ?? before)
+    states.set(line.server, state)
     const lost = lostMessageOf(line)
     return [
-      showRow(String(k + 2), drawLanes(servers, line), showStep(line, before)),
+      showRow(String(k + 2), drawLanes(servers, line), showStep({ ...line, state }, before)),
       ...(lost === undefined ? [] : [showLoss(servers, lost)]),
     ]
   })

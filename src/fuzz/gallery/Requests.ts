@@ -6,6 +6,7 @@ import {
   abortRun,
   assume,
   deliver,
+  deliveryOf,
   type GalleryCluster,
   intercept,
   lastExecuted,
@@ -20,6 +21,7 @@ import { bootstrapWithSuccess, commitAll, inAnyFailover, reported } from './Resu
 import { settles } from './Settling.ts'
 import {
   ackOfEntry,
+  appends,
   bootstrap,
   catchUp,
   command,
@@ -57,12 +59,25 @@ const submitBatch = async (c: GalleryCluster): Promise<void> => {
   intercept(c)
 }
 
-/** Returns true if every request that a server has accepted has an answer. */
+/** Returns true if every request that a server has accepted has a response. */
 const isAllAnswered = (c: GalleryCluster): boolean => {
   const answers = (['succeeded', 'failed', 'unknown'] as const).flatMap((kind) => reported(c, kind))
   const isAnswered = ({ input: { args } }: GalleryCluster['steps'][number]): boolean =>
     args?.v === undefined || answers.includes(args.v)
   return waitingReads(c).length === 0 && c.steps.every(isAnswered)
+}
+
+/** Has s2 forward a command that leader s1 appends. Returns the command and the message. */
+const forwardCommand = async (c: GalleryCluster) => {
+  const request = command(c, 's2')
+  const forward =
+    (await offerInput(c, request)).find(isForward) ??
+    abortRun('the test needs a follower to forward a command, but s2 did not')
+  assume(
+    await appends(c, deliveryOf(c, forward)),
+    'the test needs s1 to append a forwarded command, but it did not',
+  )
+  return { v: request.args?.v, forward }
 }
 
 /** Has s2 forward a read, and returns the leader's undelivered response, if there is one. */
@@ -147,15 +162,17 @@ export const requestBugs: readonly GalleryBug[] = [
     needs: 'anyRole',
     run: async (c) => {
       await bootstrap(c)
-      const request = command(c, 's2')
-      const forward =
-        (await offerInput(c, request)).find(isForward) ??
-        abortRun('the test needs a follower to forward a command, but s2 did not')
-      await deliver(c, forward)
+      const first = await forwardCommand(c)
       await proposeAndReplicate(c, 's1', 's2', 's3')
-      await deliver(c, forward)
+      if (!c.isOrdered) await deliver(c, first.forward)
       await replicate(c, 's1', 's2', 's3')
-      return lastExecuted(c, 's1') === request.args?.v
+      if (lastExecuted(c, 's1') === first.v) return true
+      // A follower that gets no response may repeat the message itself, to the next leader.
+      const second = await forwardCommand(c)
+      await proposeAndReplicate(c, 's1', 's3')
+      await elect(c, 's3', 's2')
+      await replicate(c, 's3', 's2')
+      return lastExecuted(c, 's3') === second.v
     },
   },
   {
@@ -183,6 +200,10 @@ export const requestBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrapWithSuccess(c)
       await submitBatch(c)
+      await deliver(c, await ackOfEntry(c, 's1', 's2', lastIndexOf(c, 's1')))
+      // A follower must not rely on the order of the leader's responses.
+      if (!c.isOrdered)
+        for (const response of intercept(c, isForward).toReversed()) await deliver(c, response)
       await replicate(c, 's1', 's2', 's3')
       const read = c.options.includes('ReadIndex') ? await readAt(c, 's1') : undefined
       await replicate(c, 's1', 's2', 's3')

@@ -1,6 +1,6 @@
 /** Tests retries, requests at followers, values and waiting requests, on a core with a service for clients. */
 import test from 'ava'
-import { type ServiceMistake, servingClients } from '../../../scripts/mutants/clientService.ts'
+import { type ServiceMistake, servingClients } from '../../../scripts/mutants/ClientService.ts'
 import { main } from '../../../src/cli/program.ts'
 import { specIo } from '../specIo.ts'
 import {
@@ -48,7 +48,7 @@ const SCENARIOS: readonly (readonly [ServiceMistake, readonly object[], RegExp])
   [
     'ForwardedCommandExecutedTwice',
     [...elected, command('s2', 'x'), ALL, command('s1', 'y'), forward('s2', 's1'), ALL],
-    /ExecutedAtMostOnce[^]*<---\+ {3}\| {3}Forward/,
+    /ExecutedAtMostOnce[^]*<---\+ {3}\| {3}Forward\n.*ClientRequest x: log /,
   ],
   [
     'RetryAcknowledgedBeforeCommit',

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { answeringClients } from '../../../scripts/mutants/faultyApplications.ts'
-import { servingClients } from '../../../scripts/mutants/clientService.ts'
+import { servingClients } from '../../../scripts/mutants/ClientService.ts'
 import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import { version } from '../../../src/cli/version.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'

@@ -1,6 +1,6 @@
 /** Checks the gallery's tests of requests on further designs, and on further forms of their bugs. */
 import test from 'ava'
-import { type ServiceMistake, servingClients } from '../../../scripts/mutants/clientService.ts'
+import { type ServiceMistake, servingClients } from '../../../scripts/mutants/ClientService.ts'
 import { requestBugs } from '../../../src/fuzz/gallery/Requests.ts'
 import { DESIGNS } from './CoreDesigns.ts'
 import { coreSubject, outcomesFor } from './coreSubject.ts'

@@ -1,6 +1,6 @@
 /**
  * An application that serves clients at every server. A follower forwards commands and asks the leader for a read
- * index (dissertation §6.2 and §6.4), and every request gets an answer. Each mistake is named after the gallery test that
+ * index (dissertation §6.2 and §6.4), and every request gets a response. Each mistake is named after the gallery test that
  * must detect it.
  */
 import type { Index, ServerId, Term } from '../../src/raft/Scalars.ts'
