@@ -50,6 +50,12 @@ const GZIP_SIGNATURE = `\x1f${INVALID_BYTE}\b`
 /** Returns true if compressed data begins anywhere in a line. */
 export const hasGzipData = (text: string): boolean => text.includes(GZIP_SIGNATURE)
 
+const TAR_HEADER_BYTES = 512
+
+/** Returns true for the first line of a zip file, or of a tar file. */
+const startsArchive = (text: string): boolean =>
+  text.startsWith('PK\x03\x04') || text.slice(0, TAR_HEADER_BYTES).includes('\0ustar')
+
 const findEncodingError = (text: string): string | undefined => {
   const column = invalidColumn(text)
   if (column === undefined) return undefined
@@ -81,6 +87,8 @@ const findSyntaxDamage = (text: string): string | undefined => {
 /** Describes the damage to a line and its repair. Returns undefined if there is no known kind of damage. */
 export const findLineDamage = (text: string): string | undefined => {
   if (jsonValue(text) !== undefined) return findEncodingError(text)
+  if (startsArchive(text))
+    return 'the file is an archive, expected a trace; unpack it, and check the files in it'
   // A crash inside a character leaves invalid bytes before the appended line.
   const error = appendedLineAt(text) === undefined ? findEncodingError(text) : undefined
   return error ?? findSyntaxDamage(text)
