@@ -102,7 +102,8 @@ export const inferMatchIndex = (step: PartialStep, m: FunctionValue): PartialSte
   const type = 'AppendEntriesResponse'
   const { source = '', success, matchIndex: shown } = line.message ?? {}
   const matchIndex = line.state?.matchIndex?.[source] ?? 0
-  if (typeOf(m) !== type || field(m, 'term') !== view.currentTerm) return undefined
+  const isResponse = typeOf(m) === type || typeOf(m) === 'InstallSnapshotResponse'
+  if (!isResponse || field(m, 'term') !== view.currentTerm) return undefined
   if (!hasRole(step, 'Leader') || (success !== false && shown !== undefined)) return undefined
   const server = fieldOf(m, 'source')
   const state = followerState(context, server, view.currentTerm)

@@ -52,6 +52,7 @@ const SYMPTOMS: Readonly<Partial<Record<OptionName, readonly SymptomPattern[]>>>
     'committed-by-unusual-quorum',
     'campaigned-without-cause',
   ],
+  ProgressReset: ['match-index-forgotten', 'next-index-too-low'],
   ConfigurationAppliedLate: [{ field: 'configuration', direction: 'different' }],
 }
 
