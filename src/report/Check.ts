@@ -5,20 +5,17 @@ import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { locate } from '../check/runs/PerServerRun.ts'
 import { firstViolation, isWaived } from '../check/Verdict.ts'
+import { isEtcdLog } from '../trace/etcd/Header.ts'
 import { conformanceSection } from './Deviations.ts'
 import { showReason } from './Divergence.ts'
 import { count, plural } from './Format.ts'
 import { showProgressWarnings } from './Progress.ts'
 import { showLoggingMistake } from './LoggingMistakes.ts'
+import { seriousnessOf } from './Seriousness.ts'
 import { situationsToJson } from './Reach.ts'
 import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
 import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
-import {
-  furtherFieldNames,
-  gapsOf,
-  showFurtherFields,
-  uncheckedAspects,
-} from './UncheckedAspects.ts'
+import { briefGapsOf, furtherFieldNames, gapsOf, uncheckedAspects } from './UncheckedAspects.ts'
 
 /** The trace that `--cause` was asked to write. */
 export interface WrittenTrace {
@@ -77,19 +74,12 @@ const showCoverage = (coverage: CoverageReport): readonly string[] => {
   ]
 }
 
-/** Returns the gaps that a run's report lists. A run that does not pass has a more urgent next step. */
-const reportedGaps = (checked: CheckedRun, verbose: boolean): readonly string[] => [
-  ...gapsOf(checked, verbose),
-  ...(!verbose && checked.verdict === 'passed' ? showFurtherFields([checked]) : []),
-]
-
 /** Returns the sections of a run's report, most serious first. Safety comes first in a tie. */
 export const sectionsOf = (
   checked: CheckedRun,
   verbose = false,
-  gaps = reportedGaps(checked, verbose),
+  gaps = verbose ? gapsOf(checked, true) : briefGapsOf([checked]),
 ): readonly ReportSection[] => {
-  const { violations } = checked.safety
   const violation = firstViolation(checked.safety, checked.policy)
   const found = safetySection(checked, verbose, gaps)
   const conformance =
@@ -99,7 +89,7 @@ export const sectionsOf = (
       verbose,
       isUnsafe: violation !== undefined,
       loggingMistake: checked.loggingMistake,
-      undeclaredOption: checked.undeclaredOption,
+      undeclaredOption: isEtcdLog(checked.header) ? undefined : checked.undeclaredOption,
       locate: (at) => locate(checked.run, at),
     })
   // A failing deviation gives the next step for both sections.
@@ -107,10 +97,7 @@ export const sectionsOf = (
     violation === undefined || conformance?.verdict === 'failed'
       ? found
       : { ...found, body: [...found.body, showViolationRemedy(checked, violation)] }
-  if (conformance === undefined) return [safety]
-  // The first line of a report always shows a waived violation.
-  const hasWaiver = violations.some((each) => isWaived(each, checked.policy))
-  return hasWaiver ? [safety, conformance] : mostSeriousFirst([safety, conformance])
+  return conformance === undefined ? [safety] : mostSeriousFirst([safety, conformance])
 }
 
 /** Returns the location that precedes a section's headline. */
@@ -246,14 +233,17 @@ export const showCheckedRun = (
   checked: ReportedRun,
   verbose = false,
   { isInSuite = false } = {},
-): readonly string[] => [
-  ...sectionsOf(checked, verbose, isInSuite ? [] : undefined).flatMap((section) =>
-    showSection(locationOf(checked, section), section),
-  ),
-  ...showNotes(checked, isInSuite),
-  ...(verbose ? showStatistics(checked) : []),
-  ...showProgressWarnings(checked.progress.warnings),
-]
+): readonly string[] => {
+  const results = [
+    ...sectionsOf(checked, verbose, isInSuite ? [] : undefined).flatMap((section) =>
+      showSection(locationOf(checked, section), section),
+    ),
+    ...showNotes(checked, isInSuite),
+    ...(verbose ? showStatistics(checked) : []),
+  ]
+  const stalls = showProgressWarnings(checked.progress.warnings)
+  return seriousnessOf(checked) === 'stall' ? [...stalls, ...results] : [...results, ...stalls]
+}
 
 /** Counts verdicts, as in `1 failed, 2 passed`. */
 export const showVerdictCounts = (verdicts: readonly (typeof VERDICTS)[number][]): string =>

@@ -57,47 +57,15 @@ export const showReachedSituations = (counts: SituationCounts): readonly string[
   )
 }
 
-/** Formats the number of situations that were reached, and names the others unless none was reached. */
-export const showShortReach = (counts: SituationCounts): readonly string[] => {
-  const missed = notReached(counts)
+/** States the number of situations that were reached. */
+export const showShortReach = (counts: SituationCounts): string => {
   const total = applicable(counts).length
-  const summary = `Reached: ${total - missed.length} of the ${total} situations in which common bugs show`
-  if (!hasReachedAny(counts)) return [`${summary} (--verbose lists them)`]
-  const others = missed.length === 0 ? '' : '. Not reached (--verbose shows how to reach them):'
-  return [`${summary}${others}`, ...wrapList(missed).map((line) => `  ${line}`)]
+  return `Reached: ${total - notReached(counts).length} of the ${total} situations in which common bugs show`
 }
 
-/** Similar situations, which can share one line if all of them are missing. */
-export interface SituationFamily {
-  readonly label: string
-  readonly members: readonly Situation[]
-  readonly fault: string
-}
-
-export const RESTART_FAMILY: SituationFamily = {
-  label: 'restart-after-*',
-  members: SITUATIONS.filter((name) => name.startsWith('restart-after-')),
-  fault: 'crash servers just after a vote, a campaign, a new term, an append, and a command',
-}
-
-export const SNAPSHOT_FAMILY: SituationFamily = {
-  label: '*-snapshot',
-  members: SITUATIONS.filter((name) => name.endsWith('-snapshot')),
-  fault: 'if the servers have snapshots, compact a log while a follower is behind',
-}
-
-/** Formats one line per situation or family, with the fault that produces it. */
-export const showFaults = (
-  names: readonly Situation[],
-  families: readonly SituationFamily[] = [],
-): readonly string[] => {
-  const whole = families.filter(({ members }) => members.every((name) => names.includes(name)))
-  const rows = names.map((name) => {
-    const family = whole.find(({ members }) => members.includes(name))
-    return `  ${(family?.label ?? name).padEnd(NAME_WIDTH)}${family?.fault ?? SITUATION_FAULTS[name]}`
-  })
-  return [...new Set(rows)]
-}
+/** Formats one line per situation, with the fault that produces it. */
+export const showFaults = (names: readonly Situation[]): readonly string[] =>
+  names.map((name) => `  ${name.padEnd(NAME_WIDTH)}${SITUATION_FAULTS[name]}`)
 
 const FEATURE_NAMES: Readonly<Record<SituationFeature, string>> = {
   reads: 'reads',
@@ -148,7 +116,7 @@ export const showEtcdLimits = (
   const isHidden = (name: Situation): boolean =>
     name === 'crash-during-step' ||
     name.startsWith('change-') ||
-    SNAPSHOT_FAMILY.members.includes(name) ||
+    name.endsWith('-snapshot') ||
     ![undefined, 'message'].includes(counts[name].missing)
   const hidden = names.filter(isHidden)
   return titledList("etcd's trace log does not show whether the tests reach these:", hidden)

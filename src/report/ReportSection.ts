@@ -15,11 +15,17 @@ export interface ReportSection {
 /** The verdicts, most serious first. */
 export const VERDICTS = ['failed', 'unusable', 'inconclusive', 'passed', 'empty'] as const
 
-/** Sorts sections by how serious they are. Equally serious sections keep their order. */
-export const mostSeriousFirst = <A extends { readonly verdict: (typeof VERDICTS)[number] }>(
-  sections: readonly A[],
-): readonly A[] =>
-  sections.toSorted((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict))
+interface Ranked {
+  readonly verdict: (typeof VERDICTS)[number]
+  readonly rank?: number
+}
+
+/** Sorts sections or outcomes by how serious they are. Equally serious ones keep their order. */
+export const mostSeriousFirst = <A extends Ranked>(items: readonly A[]): readonly A[] =>
+  items.toSorted(
+    (a, b) =>
+      VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict) || (a.rank ?? 0) - (b.rank ?? 0),
+  )
 
 /** Formats a section as `location: headline`, followed by its indented body. */
 export const showSection = (

@@ -8,45 +8,34 @@ import {
   type SituationCounts,
   sumSituations,
 } from '../safety/situations/Situations.ts'
-import { ETCD_NOTE } from '../trace/etcd/Header.ts'
-import {
-  locationOf,
-  notesByKind,
-  type ReportedRun,
-  sectionsOf,
-  showCheckedRun,
-  showInferredOptions,
-} from './Check.ts'
+import { isEtcdLog } from '../trace/etcd/Header.ts'
+import { notesByKind, type ReportedRun, showCheckedRun, showInferredOptions } from './Check.ts'
 import { showAcceptForAll } from './Deviations.ts'
 import { plural } from './Format.ts'
 import {
-  ALL_SITUATIONS,
-  hasReachedAny,
   labeled,
   notReached,
-  RESTART_FAMILY,
   showEtcdLimits,
   showFaults,
   showMissingFields,
   showReach,
   showReachedSituations,
-  showShortReach,
-  SNAPSHOT_FAMILY,
   titledList,
   wrapList,
 } from './Reach.ts'
-import { mostSeriousFirst } from './ReportSection.ts'
 import { findUnmet, type UnmetRequirements } from './Requirements.ts'
 import { showOutOfOrder } from './Safety.ts'
 import {
   type CheckSummary,
+  leadingLineOf,
   severityOf,
+  showVerdictLine,
   summarize,
   type UncheckedRuns,
   type VerdictLine,
 } from './Summary.ts'
 import { showEmptyRun } from './TraceOutcome.ts'
-import { gapsOf, showFurtherFields } from './UncheckedAspects.ts'
+import { briefGapsOf, gapsOf } from './UncheckedAspects.ts'
 
 const MAX_NOTES_PER_KIND = 3
 
@@ -135,27 +124,26 @@ const findRepeats = (runs: readonly ReportedRun[]): ReadonlySet<ReportedRun> => 
   return repeats
 }
 
-const showRepeat = (run: ReportedRun): readonly string[] =>
-  mostSeriousFirst(sectionsOf(run))
-    .slice(0, 1)
-    .map((section) => `${locationOf(run, section)}: ${section.headline} (as above; see --verbose)`)
+const showRepeat = (run: ReportedRun): string =>
+  `${showVerdictLine(leadingLineOf(run))} (as above; see --verbose)`
 
 /** Formats the runs with findings, most serious first, and then counts all runs. */
 const showRuns = (
-  runs: readonly ReportedRun[],
-  summary: CheckSummary,
+  { runs, counts = '' }: CheckSummary,
   { empty }: UncheckedRuns,
   verbose: boolean,
 ) => {
   const isShown = (run: ReportedRun): boolean => verbose || severityOf(run) !== 'passed'
   const repeats = findRepeats(verbose ? [] : runs)
   return [
-    ...(verbose ? mostSeriousFirst(runs) : summary.runs.filter(isShown)).flatMap((run) =>
-      repeats.has(run) ? showRepeat(run) : showCheckedRun(run, verbose, { isInSuite: true }),
-    ),
+    ...runs
+      .filter(isShown)
+      .flatMap((run) =>
+        repeats.has(run) ? showRepeat(run) : showCheckedRun(run, verbose, { isInSuite: true }),
+      ),
     ...showAcceptForAll(runs),
     ...empty.map(showEmptyRun),
-    summary.counts ?? '',
+    counts,
     ...showToleratedDeviations(runs),
     ...titled('Notes:', [
       ...showOnce(runs.map(showInferredOptions), verbose ? Infinity : MAX_NOTES_PER_KIND),
@@ -169,7 +157,7 @@ const showOmissions = (
   situations: SituationCounts,
   names: readonly Situation[],
 ) =>
-  runs.every(({ header }) => header.note === ETCD_NOTE)
+  runs.every(({ header }) => isEtcdLog(header))
     ? showEtcdLimits(situations, names)
     : showMissingFields(situations, names)
 
@@ -180,19 +168,11 @@ const unexercisedRules = (runs: readonly ReportedRun[]): readonly string[] =>
     runs.every(({ safety }) => safety.rules[rule].status === 'not exercised'),
   )
 
-const showFullReach = (
-  runs: readonly ReportedRun[],
-  situations: SituationCounts,
-  verbose: boolean,
-) => {
+const showFullReach = (runs: readonly ReportedRun[], situations: SituationCounts) => {
   const missed = notReached(situations)
-  const hasSnapshots = runs.some(({ header }) => header.options?.includes('Compaction'))
-  const families = hasSnapshots ? [RESTART_FAMILY] : [RESTART_FAMILY, SNAPSHOT_FAMILY]
   const isSafetyOnly = runs.every(({ conformance }) => conformance === undefined)
   return showReach(showReachedSituations(situations), [
-    ...(verbose || hasReachedAny(situations)
-      ? showFaults(missed, verbose ? [] : families)
-      : labeled('situations', ALL_SITUATIONS)),
+    ...showFaults(missed),
     ...showOmissions(runs, situations, missed),
     ...titledList(NOT_EXERCISED, unexercisedRules(runs)),
     ...(isSafetyOnly
@@ -203,16 +183,6 @@ const showFullReach = (
   ])
 }
 
-const showSingleRun = (run: ReportedRun, verbose: boolean): readonly string[] => {
-  const { situations } = run.safety
-  const report = showCheckedRun(run, verbose)
-  if (!verbose && run.verdict !== 'passed') return report
-  return [
-    ...report,
-    ...(verbose ? showFullReach([run], situations, verbose) : showShortReach(situations)),
-  ]
-}
-
 /** Returns the report for all runs of a suite. */
 export const suiteReport = (
   runs: readonly ReportedRun[],
@@ -221,16 +191,8 @@ export const suiteReport = (
 ): SuiteReport => {
   const { verbose = false } = options
   const situations = sumSituations(runs.map(({ safety }) => safety.situations))
-  const coverage =
-    runs.length === 0
-      ? []
-      : [
-          ...titled('Logging gaps:', [
-            ...showOnce(runs.map((run) => gapsOf(run, verbose))),
-            ...(verbose ? [] : showFurtherFields(runs).map((line) => `  ${line}`)),
-          ]),
-          ...showFullReach(runs, situations, verbose),
-        ]
+  const gaps = titled('Logging gaps:', showOnce(runs.map((run) => gapsOf(run, true))))
+  const fullReach = runs.length === 0 ? [] : showFullReach(runs, situations)
   const required = {
     untestedRules: unexercisedRules(runs),
     situations,
@@ -245,10 +207,17 @@ export const suiteReport = (
     ({ name, headline }): VerdictLine => ({ severity: 'inconclusive', location: name, headline }),
   )
   const summary = summarize(runs, unchecked, others)
+  const briefGaps = summary.reach === undefined ? [] : briefGapsOf(runs)
   const body =
     summary.counts === undefined
-      ? runs.flatMap((run) => showSingleRun(run, verbose))
-      : [...showRuns(runs, summary, unchecked, verbose), ...coverage]
-  const verdict = verdictOf({ runs: runs.map((run) => run.verdict), unmet })
-  return { summary, text: [...body, ...(unmet?.outcome.text ?? [])], coverage, unmet, verdict }
+      ? runs.flatMap((run) => showCheckedRun(run, verbose))
+      : [...showRuns(summary, unchecked, verbose), ...(verbose ? gaps : briefGaps)]
+  const briefReach = summary.reach === undefined ? [] : [`${summary.reach} (--verbose lists them)`]
+  return {
+    summary,
+    text: [...body, ...(verbose ? fullReach : briefReach), ...(unmet?.outcome.text ?? [])],
+    coverage: [...gaps, ...fullReach],
+    unmet,
+    verdict: verdictOf({ runs: runs.map((run) => run.verdict), unmet }),
+  }
 }

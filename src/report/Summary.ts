@@ -6,11 +6,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { isEmptyRun } from '../check/runs/checkRuns.ts'
 import type { InputProblem } from '../check/runs/TraceSources.ts'
+import { sumSituations } from '../safety/situations/Situations.ts'
 import { locationOf, type ReportedRun, sectionsOf, showVerdictCounts } from './Check.ts'
 import { plural } from './Format.ts'
 import { MAX_SHOWN_WARNINGS, warningSection } from './Progress.ts'
+import { showShortReach } from './Reach.ts'
 import { showLocation } from './Safety.ts'
-import { bySeverity, SEVERITIES, type ResultSeverity } from './Severity.ts'
+import { seriousnessOf, worstRunFirst } from './Seriousness.ts'
+import { bySeverity, type ResultSeverity } from './Severity.ts'
 
 export const severityOf = ({ verdict, safety, progress }: CheckedRun): ResultSeverity =>
   verdict === 'passed' && safety.violations.length + progress.warnings.length > 0
@@ -76,12 +79,14 @@ export interface FirstScreen {
   readonly severity: ResultSeverity
   /** Counts the runs by verdict, as in `2 runs: 1 failed, 1 passed`. Absent for a single run. */
   readonly counts?: string
-  /** The first verdict of a single run, or the most serious finding of several runs, if they have one. */
+  /** The most serious finding, or else the first verdict of a single run. */
   readonly first?: VerdictLine
   /** The results that `first` must not hide, such as stalls and unusable input. */
   readonly notices: readonly VerdictLine[]
   /** The first notes on ignored files, any of which may be a failing trace. They do not affect `severity`. */
   readonly ignored: readonly VerdictLine[]
+  /** States how many situations the runs have reached, if all of them pass. */
+  readonly reach?: string
 }
 
 export interface CheckSummary extends FirstScreen {
@@ -104,15 +109,10 @@ const warningLinesOf = ({ progress }: CheckedRun): readonly VerdictLine[] =>
     headline: warningSection(warning).headline,
   }))
 
-/** Returns the verdicts that stand for a run in a summary. */
-const leadingLinesOf = (run: CheckedRun, isSuite: boolean): readonly VerdictLine[] => {
-  const [first, ...later] = verdictLinesOf(run)
-  if (first?.severity !== 'passed') return first === undefined ? [] : [first]
-  // A report starts with a waived violation, even if the run fails for another reason.
-  const hidden = later.filter(({ severity }) => severity !== 'passed')
-  if (!isSuite) return [first, ...hidden]
-  // A suite lists only findings, so a stalled run appears with its warning and not as a pass.
-  return run.safety.violations.length > 0 ? [{ ...first, severity: 'warning' }, ...hidden] : []
+/** Returns the line with which a run's report begins. It has the severity of the whole run. */
+export const leadingLineOf = (run: CheckedRun): VerdictLine => {
+  const [first] = seriousnessOf(run) === 'stall' ? warningLinesOf(run) : verdictLinesOf(run)
+  return { ...(first as VerdictLine), severity: severityOf(run) }
 }
 
 /**
@@ -125,25 +125,32 @@ export const summarize = (
   { unusable, empty, ignored = [] }: UncheckedRuns,
   others: readonly VerdictLine[] = [],
 ): CheckSummary => {
-  const runs = bySeverity(checked, severityOf)
+  const runs = worstRunFirst(checked)
   const verdicts = [
     ...runs.map(({ verdict }) => verdict),
     ...unusable.map(() => 'unusable' as const),
     ...empty.map(() => 'empty' as const),
   ]
   const isSuite = verdicts.length > 1
-  const leading = runs.slice(0, 1)
-  const lines = [
-    ...leading.flatMap((run) => leadingLinesOf(run, isSuite)),
-    ...limited(unusable.map(problemLineOf), 'unusable run'),
-    ...others,
-    ...limited(runs.flatMap(warningLinesOf), 'warning'),
-  ]
-  const [first, ...notices] = isSuite ? bySeverity(lines, ({ severity }) => severity) : lines
-  const severities = [...leading.map(severityOf), ...lines.map(({ severity }) => severity)]
+  // A suite lists only findings, and a stall is among the warnings.
+  const leads = (run: CheckedRun): boolean =>
+    seriousnessOf(run) === 'none' ? !isSuite : seriousnessOf(run) !== 'stall'
+  const [first, ...notices] = bySeverity(
+    [
+      ...runs.slice(0, 1).filter(leads).map(leadingLineOf),
+      ...limited(unusable.map(problemLineOf), 'unusable run'),
+      ...others,
+      ...limited(runs.flatMap(warningLinesOf), 'warning'),
+    ],
+    ({ severity }) => severity,
+  )
+  const hasPassed = runs[0]?.verdict === 'passed'
   return {
     runs,
-    severity: SEVERITIES.find((each) => severities.includes(each)) ?? 'passed',
+    severity: first?.severity ?? 'passed',
+    ...(hasPassed && {
+      reach: showShortReach(sumSituations(runs.map(({ safety }) => safety.situations))),
+    }),
     ...(isSuite && { counts: `${plural(verdicts.length, 'run')}: ${showVerdictCounts(verdicts)}` }),
     ...(first && { first }),
     notices,

@@ -3,7 +3,7 @@ import type { ProgressWarning } from '../progress/ProgressResult.ts'
 import type { Verdict } from '../check/Verdict.ts'
 import { type ReportedRun, sectionsOf, showCheckedRun } from './Check.ts'
 import { plural } from './Format.ts'
-import { mostSeriousFirst } from './ReportSection.ts'
+import { rankOf } from './Seriousness.ts'
 
 export interface TraceOutcome {
   /** The name of the run. */
@@ -15,6 +15,8 @@ export interface TraceOutcome {
    */
   readonly line?: number
   readonly verdict: Verdict | 'unusable' | 'empty'
+  /** Orders outcomes with the same verdict. A lower rank is more serious. */
+  readonly rank?: number
   /** The headlines of the report, most serious first, without their locations. */
   readonly headline: string
   /** The full report, as printed to the terminal. */
@@ -28,11 +30,12 @@ export interface TraceOutcome {
 export const outcomeOf = (checked: ReportedRun, verbose = false): TraceOutcome => {
   const { run, verdict, safety, seconds = 0 } = checked
   const { warnings } = checked.progress
-  const sections = mostSeriousFirst(sectionsOf(checked))
+  const sections = sectionsOf(checked)
   return {
     name: run.name,
     ...(sections[0]?.at ?? { file: run.files[0].source.file }),
     verdict,
+    rank: rankOf(checked),
     headline: [
       ...sections.map(({ headline }) => headline),
       ...(warnings.length > 0 ? [plural(warnings.length, 'progress warning')] : []),

@@ -3,9 +3,9 @@ import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
-import { ETCD_NOTE } from '../trace/etcd/Header.ts'
+import { isEtcdLog } from '../trace/etcd/Header.ts'
 
-type RunResults = Pick<CheckedRun, 'run' | 'header' | 'safety' | 'conformance'>
+type RunResults = Pick<CheckedRun, 'run' | 'header' | 'verdict' | 'safety' | 'conformance'>
 
 interface Usage {
   readonly took: (action: string) => boolean
@@ -107,7 +107,7 @@ const describe = ({ field, subject = `${field} is`, faults }: FieldGap): string 
 
 /**
  * Returns one sentence for each omission in a run's logging that can hide a bug. Without `verbose`, leaves
- * out the fields that `showFurtherFields` names.
+ * out the fields of `furtherFieldNames`.
  */
 export const gapsOf = (run: RunResults, verbose: boolean): readonly string[] => [
   ...run.safety.gaps,
@@ -119,14 +119,25 @@ export const gapsOf = (run: RunResults, verbose: boolean): readonly string[] => 
 export const furtherFieldNames = (run: RunResults): readonly string[] =>
   furtherFieldsOf(run).map(({ field }) => field)
 
-/** Names the further fields of all runs on one line. */
-export const showFurtherFields = (runs: readonly RunResults[]): readonly string[] => {
-  // A user cannot add fields to etcd's trace log.
-  const extensible = runs.filter(({ header }) => header.note !== ETCD_NOTE)
-  const fields = [...new Set(extensible.flatMap(furtherFieldNames))]
-  return fields.length === 0
-    ? []
-    : [`To check more, log ${fields.join(', ')} (--verbose says why).`]
+/** With this many lines on gaps, a passing report still fits in ten. */
+const MAX_GAP_LINES = 4
+
+const ETCD_GAPS =
+  "etcd's trace log omits fields, so some bugs cannot be detected (--verbose lists them)."
+
+/** Returns a few lines on the gaps of some runs. Only runs that pass get advice on further fields. */
+export const briefGapsOf = (runs: readonly RunResults[]): readonly string[] => {
+  const extensible = runs.filter(({ header }) => !isEtcdLog(header))
+  const passed = extensible.filter(({ verdict }) => verdict === 'passed')
+  const fields = [...new Set(passed.flatMap(furtherFieldNames))].join(', ')
+  const lines = [
+    ...(extensible.length < runs.length ? [ETCD_GAPS] : []),
+    ...new Set(extensible.flatMap((run) => gapsOf(run, false))),
+    ...(fields === '' ? [] : [`To check more, log ${fields} (--verbose says why).`]),
+  ]
+  return lines.length > MAX_GAP_LINES
+    ? [...lines.slice(0, MAX_GAP_LINES - 1), 'The logging has more gaps (--verbose lists them).']
+    : lines
 }
 
 /**

@@ -6,7 +6,6 @@ import * as E from 'fp-ts/lib/Either.js'
 import { checkRuns, isEmptyRun } from '../check/runs/checkRuns.ts'
 import { type InputProblem, textSource } from '../check/runs/TraceSources.ts'
 import type { ReportedRun } from './Check.ts'
-import { mostSeriousFirst } from './ReportSection.ts'
 import { sanitizeLines } from './Sanitize.ts'
 import { type SuiteOptions, suiteReport } from './Suite.ts'
 import { problemLineOf, showVerdictLine } from './Summary.ts'
@@ -55,11 +54,11 @@ const resultOf = (
   empty: readonly string[],
   options: SuiteOptions,
 ): CheckTraceResult => {
-  const [worst] = mostSeriousFirst(results)
+  const { text, verdict, summary } = suiteReport(results, { unusable: [], empty }, options)
+  const [worst] = summary.runs
   if (worst === undefined) return unusable({ message: 'no trace files were given' })
   const { safety, conformance } = worst
   const { line } = outcomeOf(worst)
-  const { text, verdict } = suiteReport(results, { unusable: [], empty }, options)
   return {
     verdict,
     safety: safety.safety,

@@ -28,8 +28,9 @@ const shown = (given: Partial<ReportedRun>, verbose = true): string =>
 test('the default report of a conforming run has two verdicts and the missing fields', (t) => {
   t.regex(
     shown({}, false),
-    /^run\.ndjson: safety: no violation found in 3 events\n( {2}.*, so .*\n)+ {2}If lines omit .*\nrun\.ndjson: conformance: conforms\n$/,
+    /^run\.ndjson: safety: no violation found in 3 events\n( {2}.*, so .*\n){3} {2}The logging has more gaps .*\nrun\.ndjson: conformance: conforms\n$/,
   )
+  t.regex(shown({}), /\n {2}If lines omit .*/)
 })
 
 test('the verbose report lists the options and the compared and unobserved fields', (t) => {
@@ -68,12 +69,12 @@ test('the verbose report lists the aspects that were not checked', (t) => {
 test('the report names the state of a lease only where the lease has it', (t) => {
   const header = { ...conforming.header, options: ['CheckQuorum', 'LeaseRead'] } as const
   const reportFor = (actions: Readonly<Record<string, number>>) =>
-    shown(
-      { header, conformance: { ...conformance, coverage: { ...coverage, actions, fields: {} } } },
-      false,
-    )
-  t.regex(reportFor({ BeginReadRound: 1 }), /To check more.*heardFromLeader, state\.leaseWindow/)
-  t.notRegex(reportFor({ ServeLeaseRead: 1 }), /leaseWindow/)
+    shown({
+      header,
+      conformance: { ...conformance, coverage: { ...coverage, actions, fields: {} } },
+    })
+  t.regex(reportFor({ BeginReadRound: 1 }), /heardFromLeader is not.*\n.*leaseWindow is not logged/)
+  t.notRegex(reportFor({ ServeLeaseRead: 1 }), /leaseWindow is not logged/)
 })
 
 test('the report mentions messages sent before the trace, interrupted steps and an incomplete last line', (t) => {

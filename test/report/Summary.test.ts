@@ -78,6 +78,7 @@ test('an empty run is tolerated beside another, but not if all runs are empty', 
     counts: '2 runs: 1 passed, 1 empty',
     notices: [],
     ignored: [],
+    reach: 'Reached: 0 of the 26 situations in which common bugs show',
   })
   t.is((await checkOnSite({ 'run.ndjson': empty })).summary.severity, 'unusable')
 })
@@ -127,13 +128,38 @@ test('the summary counts the ignored paths after the first few, and the site lis
   )
 })
 
-test('a waived violation is a warning in the summary of several runs', async (t) => {
-  const waived = readFileSync('traces/examples/old-term-committed.ndjson', 'utf8')
-  const { summary } = await checkOnSite({ 'a/run.ndjson': TRACES.passed, 'b/run.ndjson': waived }, [
-    { option: 'waive', names: ['CommitOwnTerm'] },
-  ])
-  t.deepEqual(
-    [summary.first, ...summary.notices].map((line) => line?.severity),
-    ['failed', 'warning'],
-  )
+test('a waived violation is a warning, which comes after a failing deviation', async (t) => {
+  const files = { 'a/run.ndjson': TRACES.passed, 'b/run.ndjson': traceOf(RUNS.lostVote) }
+  const waive = { option: 'waive', names: ['VoteRetention'] } as const
+  const accept = { option: 'accept', names: ['Restart.votedFor-cleared'] } as const
+  const failed = await checkOnSite(files, [waive])
+  t.regex(failed.summary.first?.headline ?? '', /^conformance: deviates/)
+  t.like((await checkOnSite(files, [waive, accept])).summary.first, {
+    severity: 'warning',
+    headline: 'safety: violates VoteRetention (waived) in 4 events',
+  })
+})
+
+test('a violation keeps its steps and comes first, however many deviating runs precede it', async (t) => {
+  const deviating = Array.from({ length: 11 }, (_, k) => `${k}.ndjson`)
+  const files = {
+    ...Object.fromEntries(deviating.map((name) => [name, traceOf(RUNS.suspicious)])),
+    'unsafe.ndjson': TRACES.failed,
+  }
+  const { runs } = await checkOnSite(files, [{ option: 'separateRuns' }])
+  t.deepEqual([runs[0]?.file, runs[0]?.recent !== undefined], ['unsafe.ndjson', true])
+  const cli = await checkFiles(files, '--separate-runs', '--html', 'run.html')
+  t.regex(cli.stderr + cli.stdout, /^unsafe\.ndjson:5: safety: violates/)
+  const page = cli.files.get('run.html') ?? ''
+  t.regex(page, /<h1[^>]*>unsafe\.ndjson:5: safety: violates/)
+  for (const name of deviating) t.true(page.includes(`>${name}:5: conformance: deviates`), name)
+})
+
+test('a pass says everywhere how many situations it reached', async (t) => {
+  const files = { 'run.ndjson': readFileSync('traces/golden/elections/stale-vote.ndjson', 'utf8') }
+  const { reach = '' } = (await checkOnSite(files)).summary
+  t.regex(reach, /^Reached: [1-9]\d* of the 26 situations/)
+  const cli = await checkFiles(files, '--html', 'run.html')
+  t.true(cli.stdout.includes(reach))
+  t.true(cli.files.get('run.html')?.includes(`<p>${reach}</p>`))
 })

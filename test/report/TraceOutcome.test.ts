@@ -22,6 +22,7 @@ test('an outcome has the location, the headline, and the full report', (t) => {
     file: 'run.ndjson',
     line: 5,
     verdict: 'failed',
+    rank: 0,
     headline: 'safety: violates ElectionSafety',
     events: 4,
     seconds: 0.5,

@@ -10,6 +10,16 @@ export interface AdviceButton {
 const REWORDINGS = [
   ['Add --verbose for details.', 'The full report below has the details.'],
   ['(--verbose says why)', '(the full report says why)'],
+  ['(--verbose lists them)', '(the full report lists them)'],
+  ['pass it as an argument', 'drop it by itself'],
+  [
+    'name the trace files, or the directories that contain them',
+    'to check files with other names, drop the files themselves',
+  ],
+  [
+    'copy it again, or if a crash cut it short, check the output of gzip -dc',
+    'a browser cannot read concatenated or damaged gzip files, so drop the output of gzip -dc',
+  ],
   ['Run without --safety-only', 'Drop the files again'],
 ] as const
 

@@ -39,17 +39,23 @@ const renderNotice = (line: VerdictLine, follow: FollowAdvice): VNode => {
   return h('p', { class: 'problem' }, [start, ...renderText(headline, follow)])
 }
 
+/** @param below the findings that follow the summary, which does not repeat them */
 const renderSummary = (
-  { severity, counts, first, notices }: FirstScreen,
+  { severity, counts, first, notices, reach }: FirstScreen,
+  below: readonly Headline[],
   follow: FollowAdvice,
 ): VNode => {
   const isTitle = counts === undefined && first?.severity !== 'unusable'
   const title = isTitle ? first : { location: '', headline: counts ?? 'cannot check this input' }
-  const lines = isTitle ? notices : [first ?? [], notices].flat()
-  // The title has the color of the whole check, so that a stall does not start with a green tick.
+  const lines = (isTitle ? notices : [first ?? [], notices].flat()).filter((line) =>
+    below.every(
+      ({ location, headline }) => location !== line.location || headline !== line.headline,
+    ),
+  )
   return h('div', { class: ['verdict', severity], role: 'alert' }, [
     title && renderHeadline('h2', { ...title, severity }),
     ...lines.map((line) => renderNotice(line, follow)),
+    reach !== undefined && h('p', `${reach}.`),
   ])
 }
 
@@ -124,18 +130,18 @@ export const renderResults = (
   { summary, runs, problems, notes }: DisplayedCheck<SerializedRun>,
   follow: FollowAdvice,
 ): readonly VNode[] => {
-  const continuesSummary = summary.counts === undefined && summary.notices.length === 0
+  const continuesSummary = summary.counts === undefined
   return [
     ...summary.ignored.map(({ severity, headline }) =>
-      h('p', { class: ['ignored', severity] }, [symbol(severity), headline]),
+      h('p', { class: ['ignored', severity] }, [symbol(severity), ...renderText(headline, follow)]),
     ),
-    renderSummary(summary, follow),
+    renderSummary(summary, runs.slice(0, 1).flatMap(findingsOf), follow),
     ...runs.map((run, index) =>
       index === 0
         ? renderRun({ run, index, continuesSummary, follow })
         : h(CollapsedRun, { content: { run, index, continuesSummary, follow } }),
     ),
     ...problems.map((problem) => renderNotice(problem, follow)),
-    ...notes.map((note) => h('p', { class: 'note' }, note)),
+    ...notes.map((note) => h('p', { class: 'note' }, [...renderText(note, follow)])),
   ]
 }

@@ -11,6 +11,7 @@ import { type FalseCondition, falseConditionsOf } from '../../../src/report/run/
 import { type MarkedSteps, markSteps } from '../../../src/report/run/StepMarks.ts'
 import { showLocation } from '../../../src/report/Safety.ts'
 import { sanitizeLine, sanitizeLines } from '../../../src/report/Sanitize.ts'
+import { type Seriousness, seriousnessOf } from '../../../src/report/Seriousness.ts'
 import type { ResultSeverity } from '../../../src/report/Severity.ts'
 import {
   type FirstScreen,
@@ -106,8 +107,12 @@ const runOf = (checked: CheckedRun): DisplayedRun => {
   return {
     file: run.name,
     severity: severityOf(checked),
-    sections: sectionsOf(checked).map((section) =>
-      displayed({ ...section, severity: section.verdict, location: locationOf(checked, section) }),
+    sections: sectionsOf(checked).map((section, k) =>
+      displayed({
+        ...section,
+        severity: k === 0 && seriousnessOf(checked) === 'waived' ? 'warning' : section.verdict,
+        location: locationOf(checked, section),
+      }),
     ),
     warnings: progress.warnings.map((warning) =>
       displayed({
@@ -124,18 +129,18 @@ const runOf = (checked: CheckedRun): DisplayedRun => {
 }
 
 /**
- * Only this many runs of each severity keep their steps, because a multi-Raft trace can have thousands
+ * Only this many equally serious runs keep their steps, because a multi-Raft trace can have thousands
  * of groups.
  */
 const MAX_DRAWN_RUNS = 10
 
 const createStepsFilter = () => {
-  const drawn: ResultSeverity[] = []
+  const drawn: Seriousness[] = []
   return E.map((checked: CheckedRun): CheckedRun => {
     const { recent: _recent, ...rest } = checked
-    const severity = severityOf(checked)
-    if (drawn.filter((each) => each === severity).length >= MAX_DRAWN_RUNS) return rest
-    drawn.push(severity)
+    const seriousness = seriousnessOf(checked)
+    if (drawn.filter((each) => each === seriousness).length >= MAX_DRAWN_RUNS) return rest
+    drawn.push(seriousness)
     return checked
   })
 }

@@ -4,7 +4,6 @@ import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { sectionsOf } from '../Check.ts'
 import { showAssessment } from '../Deviations.ts'
-import { mostSeriousFirst } from '../ReportSection.ts'
 import { showConjunctResult, showReason } from '../Divergence.ts'
 import { describeDeviation, showBrokenRule } from '../DivergenceSummary.ts'
 import { showLoggingMistake } from '../LoggingMistakes.ts'
@@ -55,9 +54,7 @@ export const explainMarks = (marks: readonly StepMark[]): Markup | undefined =>
 
 /** Renders the explanation of the most serious finding, or returns undefined if there is none. */
 export const explainFailure = (checked: CheckedRun): Markup | undefined => {
-  const sections = mostSeriousFirst(sectionsOf(checked)).filter(
-    ({ verdict }) => verdict !== 'passed',
-  )
+  const sections = sectionsOf(checked).filter(({ verdict }) => verdict !== 'passed')
   const [first] = sections
   if (first === undefined) return undefined
   const { deviations = [] } = checked.conformance ?? {}

@@ -80,8 +80,8 @@ const conjunctsOf = (deviation: DeviationGroup): readonly FalseCondition[] => {
 
 /**
  * Returns the conditions that are false at a run's most serious finding. It prefers the conjuncts of
- * an action, then the violated safety rule, then the expected values of fields, and finally the
- * condition that a received message was sent. Below a violation, `commitIndex = 0` would read as its rule.
+ * an action, then the expected values of fields, and finally the condition that a received message was
+ * sent. A violation gets only conjuncts, because below it, `commitIndex = 0` would read as its rule.
  */
 export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[] => {
   const { safety, conformance, policy, run } = checked
@@ -96,8 +96,7 @@ export const falseConditionsOf = (checked: CheckedRun): readonly FalseCondition[
     : deviations.filter((each) => failsRun(each, policy.strict)).slice(0, 1)
   const reasons = [...new Set(causes.flatMap((each) => reasonFor(each) ?? []))]
   const differences = reasons.flatMap((each) => ('differences' in each ? each.differences : []))
-  const rule = violation ? [{ text: violation.rule, values: [] }] : []
-  const conjuncts = causes.map(conjunctsOf)
-  const candidates = [...conjuncts, rule, differences.map(equationOf), reasons.flatMap(unsentOf)]
+  const others = violation ? [] : [differences.map(equationOf), reasons.flatMap(unsentOf)]
+  const candidates = [...causes.map(conjunctsOf), ...others]
   return candidates.find(({ length }) => length > 0) ?? []
 }

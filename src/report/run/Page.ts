@@ -9,7 +9,13 @@ import type { ReportedRun } from '../Check.ts'
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 import { type ResultSeverity, symbolOf } from '../Severity.ts'
-import { type FirstScreen, showVerdictLine, type VerdictLine, verdictLinesOf } from '../Summary.ts'
+import {
+  type CheckSummary,
+  leadingLineOf,
+  showVerdictLine,
+  type VerdictLine,
+  verdictLinesOf,
+} from '../Summary.ts'
 import { outcomeOf, showPlace } from '../TraceOutcome.ts'
 import { chart, chartWidth, laneAt } from './Chart.ts'
 import { explainFailure, explainMarks } from './Explanation.ts'
@@ -140,6 +146,8 @@ export interface PageReport {
   readonly severity?: ResultSeverity
   /** Defaults to the first line. */
   readonly title?: string
+  /** States how many situations were reached. */
+  readonly reach?: string | undefined
   /** The full report. */
   readonly text: readonly string[]
   /** Explains a finding that the displayed trace does not show. */
@@ -148,8 +156,8 @@ export interface PageReport {
 
 /** @param failure the explanation of a finding that is at none of the displayed steps */
 const header = (report: PageReport, failure?: Markup): Markup => {
-  const { counts, lines, hasHeading = true, severity = lines[0]?.severity } = report
-  const texts = lines.map(showVerdictLine)
+  const { counts, lines, reach, hasHeading = true, severity = lines[0]?.severity } = report
+  const distinct = Map.groupBy(lines, showVerdictLine)
   const verdict = (line: VerdictLine, k: number): Markup =>
     element(
       hasHeading && k === 0 ? 'h1' : 'p',
@@ -162,7 +170,8 @@ const header = (report: PageReport, failure?: Markup): Markup => {
     ...(counts === undefined
       ? []
       : [element(hasHeading ? 'p' : 'h1', { class: 'counts' }, counts)]),
-    ...lines.filter((line, k) => texts.indexOf(showVerdictLine(line)) === k).map(verdict),
+    ...[...distinct.values()].flatMap((same) => same.slice(0, 1)).map(verdict),
+    ...(reach === undefined ? [] : [element('p', {}, reach)]),
     ...(failure === undefined ? [] : [failure]),
   )
 }
@@ -217,17 +226,19 @@ export const stepsPage = (
   )
 }
 
-/** Returns the page that shows the summary of a check, the other verdicts of one run, and its recent steps. */
+/** Returns the page that shows the summary of a check, the verdicts of one run and its recent steps, and then the other runs' findings. */
 export const runPage = (
   trace: ReportedRun,
   recent: RecentHistory,
-  { severity, counts, first, notices, ignored }: FirstScreen,
+  { severity, counts, first, notices, ignored, reach, runs }: CheckSummary,
 ): string => {
   const outcome = outcomeOf(trace, true)
+  const others = runs.filter((run) => run !== trace && run.verdict !== 'passed').map(leadingLineOf)
   return stepsPage(trace, recent, {
     severity,
     counts,
-    lines: [first ?? [], ignored, notices, verdictLinesOf(trace)].flat(),
+    reach,
+    lines: [first ?? [], ignored, notices, verdictLinesOf(trace), others].flat(),
     hasHeading: first !== undefined,
     title: counts ?? `${showPlace(outcome)}: ${outcome.headline}`,
     text: outcome.text,

@@ -12,7 +12,6 @@ import { sectionsOf } from '../Check.ts'
 import { describeDeviation, showBrokenRule } from '../DivergenceSummary.ts'
 import { showLoggingMistake } from '../LoggingMistakes.ts'
 import { warningSection } from '../Progress.ts'
-import { mostSeriousFirst } from '../ReportSection.ts'
 import { bySeverity, type ResultSeverity } from '../Severity.ts'
 import { falseActionOf, reasonFor } from './FalseCondition.ts'
 
@@ -102,7 +101,7 @@ const marksAt = (checked: CheckedRun, step: RecentStep): readonly StepMark[] => 
 }
 
 export const markSteps = (checked: CheckedRun, { steps }: RecentHistory): MarkedSteps => {
-  const [worst] = mostSeriousFirst(sectionsOf(checked))
+  const [worst] = sectionsOf(checked)
   const failing = steps.findIndex((step) => isAt(checked, step, worst?.at))
   return { marks: steps.map((step) => marksAt(checked, step)), ...(failing >= 0 && { failing }) }
 }

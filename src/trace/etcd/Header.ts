@@ -6,6 +6,9 @@ import { OPTIONS, type TraceHeader } from '../RaftTrace.ts'
 /** The `note` that marks a header as derived from etcd's events. */
 export const ETCD_NOTE = 'translated from the trace log of etcd-io/raft'
 
+/** Returns true for the header of a log that etcd has written. A user can edit neither its header nor its fields. */
+export const isEtcdLog = ({ note }: Pick<TraceHeader, 'note'>): boolean => note === ETCD_NOTE
+
 /**
  * Returns a function that completes the header of each file of one run. An etcd log has no header,
  * and one server's events need not show every server, the initial voters, or every option. The

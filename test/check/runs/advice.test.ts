@@ -6,22 +6,23 @@ import { checkedRunOf, failuresOf } from '../TestTraces.ts'
 
 const read = (name: string) => readFileSync(`test/check/cases/${name}.ndjson`, 'utf8')
 const reportOn = async (trace: string) => (await checkTrace(trace)).explanation
+const gapsIn = async (trace: string) => (await checkedRunOf(trace)).safety.gaps.join('\n')
 
 test('a gap asks for "changes" only if the header does not declare it', async (t) => {
   const trace = read('gap-asks-for-declared-changes/run')
-  const report = await reportOn(trace)
-  t.regex(report, /state\.snapshot is not logged/)
-  t.notRegex(report, /"changes"|logTail/)
-  t.regex(await reportOn(trace.replace(',"changes"', '')), /"complete":\["changes"\]/)
+  const gaps = await gapsIn(trace)
+  t.regex(gaps, /state\.snapshot is not logged/)
+  t.notRegex(gaps, /"changes"|logTail/)
+  t.regex(await gapsIn(trace.replace(',"changes"', '')), /"complete":\["changes"\]/)
 })
 
 test('a whole log whose first index is unknown is blamed on the missing snapshot', async (t) => {
   const state = { log: [{ term: 1 }, { term: 1 }] }
   const restart = JSON.stringify({ server: 's1', action: 'Restart', state })
   const trace = `${read('gap-asks-for-declared-changes/run')}${restart}\n`
-  const { explanation } = await checkTrace(trace, { safetyOnly: true })
-  t.regex(explanation, /state\.snapshot is not logged/)
-  t.notRegex(explanation, /logTail|lastLogIndex/)
+  const gaps = await gapsIn(trace)
+  t.regex(gaps, /state\.snapshot is not logged/)
+  t.notRegex(gaps, /logTail|lastLogIndex/)
 })
 
 test('a logTail that skips an entry is not blamed on a declared "changes"', async (t) => {

@@ -71,7 +71,7 @@ test('in GitHub Actions, check emits an annotation and appends to the job summar
   t.is(await main(['check', 'good.ndjson', 'bad.ndjson'], memory.io), 1)
   t.regex(
     memory.stderr(),
-    /^bad\.ndjson:2: .*\n::error file=sub\/bad\.ndjson,line=2,title=raft-conformance%3A failed::bad\.ndjson:2: conformance: deviates [^%]*%0A.*\n$/,
+    /^::error file=sub\/bad\.ndjson,line=2,title=raft-conformance%3A failed::bad\.ndjson:2: conformance: deviates [^%]*%0A.*\n$/,
   )
   t.regex(
     memory.files.get('/summary') ?? '',

@@ -59,6 +59,19 @@ test('an empty run does not hide the failure of another', async (t) => {
   t.is(await main(['check', 'suite'], io), 1)
 })
 
+test('a slow suite prints each failure before the report, and a fast one does not', async (t) => {
+  const files = { a: traceOf(RUNS.suspicious), b: traceOf(RUNS.conforming) }
+  for (const [step, expected] of [
+    [0, /^$/],
+    [3000, /^a:5: conformance: deviates/m],
+  ] as const) {
+    const { io, stderr } = memoryIo(files)
+    let time = 0
+    t.is(await main(['check', 'a', 'b'], { ...io, now: () => (time += step) }), 1)
+    t.regex(stderr(), expected)
+  }
+})
+
 const LONG = [
   ...RUNS.lostVote,
   ...Array.from({ length: 2100 }, () => ({ server: 's3', action: 'Restart' })),

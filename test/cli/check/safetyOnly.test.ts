@@ -60,14 +60,15 @@ test('further violated rules are named, and --verbose explains them', async (t) 
   )
 })
 
-test('a run without a violation exits with 0 and names each missing field', async (t) => {
+test('a run without a violation exits with 0 and names the missing fields', async (t) => {
   const { code, stdout } = await check(traceOf(TWO_TERMS))
   t.is(code, 0)
   t.regex(
     stdout,
-    /^run\.ndjson: safety: no violation found in 2 events\n( {2}\S+ .* not logged, so .*\n)+Reached/,
+    /^run\.ndjson: safety: no violation found in 2 events\n( {2}\S+ .* not logged, so .*\n)+.*more gaps.*\nReached/,
   )
-  t.regex(stdout, /^ {2}state\.lastLogIndex is not logged, so lost entries cannot be detected\.$/m)
+  const all = (await check(traceOf(TWO_TERMS), '--verbose')).stdout
+  t.regex(all, /^ {2}state\.lastLogIndex is not logged, so lost entries cannot be detected\.$/m)
   t.notRegex(stdout, /Reads|currentTerm/)
 })
 

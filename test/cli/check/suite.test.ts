@@ -20,24 +20,17 @@ const RESTARTED = [
   { server: 's1', action: 'Restart', state: { currentTerm: 1, votedFor: 's1' } },
 ]
 
-test('a single run only names the situations that it did not reach', async (t) => {
-  const { code, stdout } = await checkText(traceOf(RESTARTED))
-  t.is(code, 0)
-  t.regex(
-    stdout,
-    /\nReached: \d+ of the 26 .*\. Not reached .*:\n {2}shorter-log,(\s+[a-z-]+,)+\s+conflicting-snapshot\n$/,
-  )
-  t.true(stdout.split('\n').length < 20)
-})
-
-test('a report that reached no situation lists them only with --verbose', async (t) => {
-  t.regex((await checkText(calm)).stdout, /\nReached: 0 of the 26 .*--verbose lists them\)\n$/)
-  const suite = { a: calm, b: calm }
-  const { stdout } = await checkFiles(suite)
-  t.regex(stdout, /\nNot reached:\n {2}situations +all of them \(--verbose lists them\)\n/)
-  t.notRegex(stdout, /shorter-log/)
-  t.regex((await checkText(calm, '--verbose')).stdout, /\n {2}shorter-log/)
-  t.regex((await checkFiles(suite, '--verbose')).stdout, /\n {2}shorter-log/)
+test('a pass counts the situations that it reached, and lists them only with --verbose', async (t) => {
+  for (const files of [{ a: staleVote }, { a: calm, b: staleVote }]) {
+    const { code, stdout } = await checkFiles(files)
+    t.is(code, 0)
+    t.regex(stdout, /\nReached: [1-9] of the 26 .*--verbose lists them\)\n$/)
+    t.true(stdout.trimEnd().split('\n').length <= 10)
+    t.regex(
+      (await checkFiles(files, '--verbose')).stdout,
+      /\nNot reached:\n {2}shorter-log +isolate/,
+    )
+  }
 })
 
 test('a required rule that no run put to the test is inconclusive', async (t) => {
@@ -100,7 +93,7 @@ test('a leader that rejects a second change meets OneChangeAtATime', async (t) =
 
 test('a suite lists the situations of the features that some run uses', async (t) => {
   const b = caseOf('required-rule-never-tested/read-without-quorum')
-  const { stdout } = await checkFiles({ a: staleVote, b })
+  const { stdout } = await checkFiles({ a: staleVote, b }, '--verbose')
   t.regex(stdout, /stale-confirmation +delay/)
   t.notRegex(stdout, /change-during-change|outdated-pre-vote/)
 })
@@ -123,33 +116,26 @@ test('the note on sent says how to log a step that sends nothing', async (t) => 
 })
 
 test('a suite shows its failures, counts its passes, and states each gap once', async (t) => {
-  const { stdout } = await checkFiles({ a: calm, b: calm, c: traceOf(RUNS.unexplained) })
+  const files = { a: calm, b: calm, c: traceOf(RUNS.unexplained) }
   t.deepEqual(
-    headlinesOf(stdout).map((line) => line.split(':')[0]),
-    ['c', 'c', '3 runs', 'Logging gaps', 'Reached', 'Not reached'],
+    headlinesOf((await checkFiles(files)).stdout).map((line) => line.split(':')[0]),
+    ['c', 'c', '3 runs'],
   )
-  t.is(stdout.match(/state\.lastApplied is not logged/g)?.length, 1)
+  const { stdout } = await checkFiles(files, '--verbose')
+  t.is(stdout.match(/^ {2}state\.lastApplied is not logged/gm)?.length, 1)
   t.regex(stdout, /state\.matchIndex is not logged.* \(2 runs\)\n/)
 })
 
 test('a suite asks for messages once, and only if no run has them', async (t) => {
   const silent = traceOf([{ server: 's1', action: 'Timeout', state: { currentTerm: 1 } }])
   const hintsFor = async (b: string) =>
-    (await checkFiles({ a: silent, b }, '--separate-runs')).stdout.match(/Log received.*/g)
+    (await checkFiles({ a: silent, b }, '--separate-runs', '--verbose')).stdout.match(
+      /Log received.*/g,
+    )
   t.deepEqual(await hintsFor(silent), [
     'Log received messages to show whether the tests reach 20 of these situations.',
   ])
   t.is(await hintsFor(calm), null)
-})
-
-test('similar situations share a line if all of them are missing', async (t) => {
-  const rowsFor = async (b: string, ...args: readonly string[]) =>
-    (await checkFiles({ a: staleVote, b }, ...args)).stdout.match(
-      /(?<=^ {2})(restart-\S+|\S+-snapshot)/gm,
-    )
-  t.deepEqual(await rowsFor(calm), ['restart-after-*', '*-snapshot'])
-  t.is((await rowsFor(calm, '--verbose'))?.length, 8)
-  t.is((await rowsFor(traceOf(RESTARTED, { options: ['Compaction'] })))?.length, 7)
 })
 
 test("no hint asks for a field that etcd's trace log cannot have", async (t) => {
@@ -160,6 +146,7 @@ test("no hint asks for a field that etcd's trace log cannot have", async (t) => 
     '--safety-only',
     '--separate-runs',
     '--require=mismatched-append',
+    '--verbose',
   )
   t.notRegex(stdout, /Log .* to show/)
   t.regex(
@@ -229,7 +216,7 @@ test('every report shows an unmet requirement', async (t) => {
   )
   t.regex(
     String(files.get('job.md')),
-    /traces: 1 passed; `--require` was not met\n[^]*no run fully tested stale-vote[^]*\nNot reached:\n {2}situations/,
+    /traces: 1 passed; `--require` was not met\n[^]*no run fully tested stale-vote[^]*\nNot reached:\n {2}shorter-log/,
   )
 })
 
@@ -238,8 +225,9 @@ test('a suite shows each finding in full once', async (t) => {
   const files = { a: lost, b: lost, c: traceOf(RUNS.unexplained) }
   const { stdout } = await checkFiles(files)
   t.regex(stdout, /\nb:5: safety: violates VoteRetention \(as above.*\nc:.*\n {2}/)
-  t.regex(stdout, /No run exercised these safety rules:\n {4}\w/)
-  t.notRegex((await checkFiles(files, '--verbose')).stdout, /as above/)
+  const verbose = (await checkFiles(files, '--verbose')).stdout
+  t.regex(verbose, /No run exercised these safety rules:\n {4}\w/)
+  t.notRegex(verbose, /as above/)
 })
 
 test('a suite states inferred options once', async (t) => {

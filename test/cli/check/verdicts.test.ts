@@ -108,9 +108,9 @@ for (const [place, check] of TOLERATED)
     t.is(code, 0)
   })
 
-test('the first line shows a waiver even if the run fails for another reason', async (t) => {
+test('a headline shows a waiver even if the run fails for another reason', async (t) => {
   const deviating = await checkText(traceOf(RUNS.lostVote, { waive }))
-  t.regex(deviating.stdout, /^run\.ndjson: safety: violates VoteRetention \(waived\)/)
+  t.regex(headlinesOf(deviating.stdout)[1] ?? '', /safety: violates VoteRetention \(waived\)/)
   const unsafe = await checkText(
     traceOf([...RUNS.lostVote, ...RUNS.twoLeaders.slice(-1)], { accept, waive }),
   )

@@ -287,18 +287,18 @@ test('a violation leads with the condition that caused it, and not with its cons
     ])
 })
 
-test('a violated rule takes precedence over a message that was never sent', async (t) => {
+test('a violation does not lead with a message that was never sent', async (t) => {
   const message = { type: 'RequestVoteRequest', source: 's1', term: 1 }
   const trace = traceOf([
     { server: 's2', state: { currentTerm: 5 } },
     { server: 's2', message, state: { currentTerm: 1 } },
   ])
-  t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), ['TermMonotonicity'])
+  t.deepEqual(textsOf(await pageOfTrace(trace), 'false'), [])
 })
 
 test("a violation does not lead with a deviation's expected value, which would read as its rule", async (t) => {
   const page = await pageOfTrace(example('follower-commits-too-far'))
-  t.deepEqual(textsOf(page, 'false'), ['StateMachineSafety'])
+  t.deepEqual(textsOf(page, 'false'), [])
 })
 
 test('long server names do not hide the values in the evidence or in a message', async (t) => {
@@ -364,7 +364,6 @@ test('a violation in the header is shown above the list of steps', async (t) => 
   const initial = { s1: holding('x'), s2: holding('y') }
   const page = await pageOfTrace(traceOf([{ server: 's3', action: 'Timeout' }], { initial }))
   t.regex(page, /<div class="explanation">.*<h3>safety: violates LogMatching.*<main>/s)
-  t.deepEqual(textsOf(page, 'false'), ['LogMatching'])
   t.notRegex(page, /<em |not shown/)
 })
 

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { gzipSync } from 'node:zlib'
 import test from 'ava'
 import { withButtons } from '../../../docs/site/dropATrace/Advice.ts'
 import type { DisplayedCheck } from '../../../docs/site/worker/check.ts'
@@ -37,7 +38,7 @@ test('a waived violation is a warning, and does not hide a failing deviation', a
   t.is((await checkOnSite(files, [accept, waive])).summary.severity, 'warning')
   t.like((await checkOnSite(files, [waive])).summary, {
     severity: 'failed',
-    notices: [{ headline: 'conformance: deviates (unexplained: Restart.votedFor-cleared)' }],
+    first: { headline: 'conformance: deviates (unexplained: Restart.votedFor-cleared)' },
   })
 })
 
@@ -49,4 +50,12 @@ test('advice about a limit becomes a button, but the name of a server does not',
   ])
   const sentence = 'pass --accept x took Timeout, which is not enabled.'
   t.deepEqual(withButtons(sentence), [sentence])
+})
+
+test('a problem with the dropped files says what to do on the page', async (t) => {
+  const adviceFor = async (files: Parameters<typeof checkOnSite>[0]) =>
+    withButtons((await checkOnSite(files)).summary.first?.headline ?? '').at(0)
+  t.regex(String(await adviceFor({ 'logs/s1.log': '' })), /drop the files themselves$/)
+  const cut = gzipSync(traceOf(RUNS.conforming)).subarray(0, 40)
+  t.regex(String(await adviceFor({ 'run.gz': cut })), /cannot read concatenated .* drop the output/)
 })

@@ -1,7 +1,8 @@
 /** Compares the trace checker page with the command line and the HTML report, on every bundled trace. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
+import fc from 'fast-check'
 import { withButtons } from '../../../docs/site/dropATrace/Advice.ts'
 import { openedAction } from '../../../docs/site/dropATrace/StepCaption.ts'
 import { explainAction } from '../../../docs/site/worker/ActionExplanation.ts'
@@ -52,8 +53,12 @@ for (const name of sweep(new Set(FILES.map(runOf)), 6))
     const printed = (stdout || stderr).split('\n')
     const headline = summary.first ? showVerdictLine(summary.first) : summary.counts
     t.is(headline, printed[0])
+    if (summary.severity === 'passed') t.true(stdout.trimEnd().split('\n').length <= 10, stdout)
     t.deepEqual(
-      summary.notices.filter(({ severity }) => severity === 'warning').map(showVerdictLine),
+      [summary.first ?? [], summary.notices]
+        .flat()
+        .map(showVerdictLine)
+        .filter((line) => /^\S+: warning: /.test(line)),
       printed.filter((line) => /^\S+: warning: /.test(line)),
     )
     if (stdout !== '')
@@ -67,4 +72,51 @@ for (const name of sweep(new Set(FILES.map(runOf)), 6))
       t.notRegex(texts.join('\n'), /--\w/, 'the page has no command line')
       assertStepsExplainVerdict(t, run)
     }
+  })
+
+/** Ranks a run by its JSON, without the code that orders the reports. A lower rank is more serious. */
+const rankOfJson = ({ verdict, violations = [], warnings = [] }: RunJson): number => {
+  const unwaived = violations.filter(({ waived }) => !waived)
+  return [
+    unwaived.some(({ kind }) => kind === 'property'),
+    unwaived.length > 0,
+    verdict === 'failed',
+    verdict === 'inconclusive',
+    violations.length > 0,
+    warnings.length > 0,
+    true,
+  ].indexOf(true)
+}
+
+interface RunJson {
+  readonly file: string
+  readonly verdict: string
+  readonly violations?: readonly { readonly kind: string; readonly waived: boolean }[]
+  readonly warnings?: readonly unknown[]
+}
+
+const SHORT_RUNS = FILES.filter((file) => runOf(file) === file && statSync(file).size < 20_000)
+const SETS = fc.sample(fc.shuffledSubarray(SHORT_RUNS, { minLength: 2, maxLength: 5 }), {
+  seed: 1,
+  numRuns: 24,
+})
+
+for (const [k, names] of sweep([...SETS.entries()], 2))
+  test(`all reports of random set ${k} lead with its most serious finding`, async (t) => {
+    const files = Object.fromEntries(
+      names.map((name, n) => [`${n}.ndjson`, readFileSync(name, 'utf8')]),
+    )
+    const json = await checkFiles(files, '--separate-runs', '--json')
+    const runs = JSON.parse(json.stdout) as readonly RunJson[]
+    const [worst] = runs.toSorted((a, b) => rankOfJson(a) - rankOfJson(b))
+    const cli = await checkFiles(files, '--separate-runs', '--html', 'run.html')
+    const { summary } = await checkOnSite(files, [{ option: 'separateRuns' }])
+    const [printed = ''] = (cli.stderr + cli.stdout).split('\n')
+    t.is(summary.first ? showVerdictLine(summary.first) : summary.counts, printed)
+    t.is(
+      cli.files.get('run.html')?.replace(/.*<h1[^>]*>(.*)<\/h1>.*/s, '<h1>$1</h1>'),
+      element('h1', {}, printed).markup,
+    )
+    if (summary.severity === 'passed') t.true(runs.every((run) => rankOfJson(run) === 6))
+    else t.true(printed.startsWith(`${worst?.file}:`), `${printed} in ${names.join(' ')}`)
   })
