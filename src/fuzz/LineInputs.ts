@@ -71,6 +71,8 @@ const findSentMessage = (
   return similar && { received: similar, isExact: false }
 }
 
+const CAMPAIGNS: readonly ActionName[] = ['Timeout', 'BecomePreCandidate']
+
 /** Returns the reason that an input may not be requested now. */
 const whyDisabled = (view: ScheduleView, { server, action }: AdapterInput): string => {
   if (!isPossible(action, view.options)) return "the adapter's options rule it out"
@@ -82,6 +84,8 @@ const whyDisabled = (view: ScheduleView, { server, action }: AdapterInput): stri
     return `${status}, and its ${timer} timer is not pending`
   if (role !== 'Leader' && ANY_ROLE_REQUESTS.includes(action) && !view.can.has('anyRole'))
     return `${status}, and the adapter does not list "anyRole" in "can"`
+  if (CAMPAIGNS.includes(action) && view.statusOf(server).heardFromLeader)
+    return `${status}, and still hears from a leader; add a LeaderContactLapsed line before this one`
   return `${status}, and the specification does not enable the action in its state`
 }
 

@@ -106,7 +106,7 @@ export const addCoverage = (
     if (status === 'checked') add(totals.checked, rule)
   }
   for (const { rule } of safety.violations)
-    if (header.waive?.includes(rule) === true && !tolerated.includes(rule)) add(totals.waived, rule)
+    if (header.waive?.includes(rule) === true) add(totals.waived, rule)
   const passing = deviations.filter(
     ({ kind, accepted, name }) => kind === 'benign' || (accepted && !tolerated.includes(name)),
   )

@@ -57,10 +57,14 @@ export const showReachedSituations = (counts: SituationCounts): readonly string[
   )
 }
 
-/** States the number of situations that were reached. */
-export const showShortReach = (counts: SituationCounts): string => {
-  const total = applicable(counts).length
-  return `Reached: ${total - notReached(counts).length} of the ${total} situations in which common bugs show`
+/** States how many of the expected situations were reached. */
+export const showShortReach = (
+  counts: SituationCounts,
+  isExpected: (name: Situation) => boolean = () => true,
+): string => {
+  const expected = applicable(counts).filter(isExpected)
+  const { length } = expected.filter((name) => counts[name].steps > 0)
+  return `Reached: ${length} of the ${expected.length} situations in which common bugs show`
 }
 
 /** Formats one line per situation, with the fault that produces it. */

@@ -80,14 +80,14 @@ test('a leader that sends neither its snapshot nor the entries is stuck', async 
   t.is((await runOn(respond, { ...plan, mode: 'recovery' })).failure?.kind, 'stuck')
 })
 
-/** Returns the advice about trailing entries in the report of a snapshot test. */
-const adviceFor = async (respond: Responder, gallery = 'ChunksOutOfOrder') => {
+/** Returns the reason that trailing entries have kept a snapshot test from running, if the report has one. */
+const reasonFor = async (respond: Responder, gallery = 'ChunksOutOfOrder') => {
   const trace = traceOf({ servers: ['s1'], note: { gallery } }, { server: 's1', action: 'Timeout' })
   const { stdout } = await fuzzOn(respond, ['run.ndjson'], trace)
-  return /to test more +(keep at most one trailing entry)/.exec(stdout)?.[1]
+  return /entries that the snapshot covers|but it ends earlier/.exec(stdout)?.[0]
 }
 
-test('the report says what to change if trailing entries keep a snapshot test from running', async (t) => {
+test('the report says so if trailing entries keep a snapshot test from running', async (t) => {
   const reportingStartOfLog = coreAdapter({
     grain: 'step',
     rules: {
@@ -98,12 +98,12 @@ test('the report says what to change if trailing entries keep a snapshot test fr
       ),
     },
   })
-  t.truthy(await adviceFor(keepingEntries('sends them')))
-  t.truthy(await adviceFor(reportingStartOfLog))
+  t.truthy(await reasonFor(keepingEntries('sends them')))
+  t.truthy(await reasonFor(reportingStartOfLog))
   const keepingOne = coreAdapter({ grain: 'step', rules: keepingOneEntry() })
-  t.falsy(await adviceFor(keepingOne, 'StaleSnapshotInstalled'))
-  t.falsy(await adviceFor(sendingOnRequest({})))
-  t.falsy(await adviceFor(sendingOnRequest({ InstallSnapshot: () => none })))
+  t.falsy(await reasonFor(keepingOne, 'StaleSnapshotInstalled'))
+  t.falsy(await reasonFor(sendingOnRequest({})))
+  t.falsy(await reasonFor(sendingOnRequest({ InstallSnapshot: () => none })))
 })
 
 test('the tests that overtake a snapshot also run with one trailing entry', async (t) => {

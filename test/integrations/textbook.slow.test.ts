@@ -36,7 +36,7 @@ const fuzz = (t: ExecutionContext, code: string, ...flags: readonly string[]) =>
   })
 
 test.serial('a Raft with pre-votes that reports its variables as they are passes', async (t) => {
-  const { status, output } = await fuzz(t, TEXTBOOK, '--runs', '10')
+  const { status, output } = await fuzz(t, TEXTBOOK, '--runs', '10', '--verbose')
   t.is(status, 0, output)
   t.regex(output, /options +PreVote/)
 })

@@ -78,8 +78,8 @@ slowTest('a seed determines the runs, and a larger budget only adds runs', async
   t.not(await requestsOf(...searchOnly(1), '--seed', '2'), one)
 })
 
-test('a pass says what was reached, what was not, and what the adapter could add', async (t) => {
-  const { code, stdout } = await fuzzOn(basic(), ['--runs', '2'])
+test('a verbose pass says what was reached, what was not, and what the adapter could add', async (t) => {
+  const { code, stdout } = await fuzzOn(basic(), ['--runs', '2', '--verbose'])
   t.is(code, 0, stdout)
   t.regex(stdout, /^the core 1: no bug found\nReached:\n {2}gallery +\d+ of \d+ tests ran\n/)
   t.regex(stdout, /\n {2}search +2 runs/)
@@ -90,10 +90,10 @@ test('a pass says what was reached, what was not, and what the adapter could add
   )
 })
 
-test('a pass that reached no situation lists them only with --verbose', async (t) => {
+test('a replay lists the situations that it did not reach only with --verbose', async (t) => {
   const files = traceOf({ servers: ['s1'] }, { server: 's1', action: 'Timeout' })
   const { stdout } = await fuzzOn(basic(), ['run.ndjson'], files)
-  t.regex(stdout, /\n {2}situations +all of them \(--verbose lists them\)\n/)
+  t.notRegex(stdout, /Not reached|situations/)
   const verbose = await fuzzOn(basic(), ['run.ndjson', '--verbose'], files)
   t.regex(verbose.stdout, /\n {2}situations +shorter-log/)
 })

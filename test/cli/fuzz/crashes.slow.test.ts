@@ -45,7 +45,7 @@ const OPTION_SETS: readonly (readonly OptionName[])[] = [
 
 for (const options of OPTION_SETS)
   test(`the core is interrupted in every kind of step with ${options.join(', ')}`, async (t) => {
-    const { code, stdout } = await fuzzOn(basic({ options }), CRASHES)
+    const { code, stdout } = await fuzzOn(basic({ options }), [...CRASHES, '--verbose'])
     t.is(code, 0, stdout)
     t.notRegex(stdout, /crashes in/)
   })
@@ -53,7 +53,7 @@ for (const options of OPTION_SETS)
 test('a pipelining leader on an ordered network is interrupted in every kind of step', async (t) => {
   const core = basic({ options: ['ConflictHint', 'Pipelining', 'Compaction'] })
   const ordered: Responder = (line) => core(line).replace('"ready":true', '$&,"network":"ordered"')
-  const { code, stdout } = await fuzzOn(ordered, CRASHES)
+  const { code, stdout } = await fuzzOn(ordered, [...CRASHES, '--verbose'])
   t.is(code, 0, stdout)
   t.notRegex(stdout, /crashes in/)
 })

@@ -73,7 +73,7 @@ for (const [command, bugs] of Object.entries(examples)) {
 
   // These run serially, because Node warns about the signal listeners of more than ten adapters.
   test.serial(`${command} passes the golden traces`, async (t) => {
-    const { code, stdout, stderr } = await fuzz(command, GOLDEN)
+    const { code, stdout, stderr } = await fuzz(command, GOLDEN, '--verbose')
     t.is(code, 0, stdout + stderr)
     t.regex(stdout, command.endsWith('.py') ? /followed +22 of 107 / : /followed +32 of 107 /)
     t.regex(stdout, /situations +crash-during-step(, \w+-snapshot){3}\n/)

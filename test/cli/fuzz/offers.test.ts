@@ -14,7 +14,7 @@ const reportWith = async (...options: readonly OptionName[]): Promise<string> =>
   })
   const alone = (line: string) =>
     line.includes('"servers":["s1",') ? '{"refused":"too many"}' : core(line)
-  return (await fuzzOn(alone, searchOnly(1))).stdout
+  return (await fuzzOn(alone, [...searchOnly(1), '--verbose'])).stdout
 }
 
 test('the report asks for the fields of an option only if the implementation uses it', async (t) => {
@@ -29,7 +29,10 @@ test('the report asks for the variables of a read round only if the adapter numb
     options: ['CheckQuorum', 'ReadIndex', 'LeaseRead'],
     show: (state) => without(state, 'readRound', 'readIndex', 'leaseWindow', 'heardFromLeader'),
   })
-  t.regex((await fuzzOn(core, searchOnly(1))).stdout, /report heardFromLeader in "state"/)
+  t.regex(
+    (await fuzzOn(core, [...searchOnly(1), '--verbose'])).stdout,
+    /report heardFromLeader in "state"/,
+  )
 })
 
 test('the report says so if incomplete entries keep "executed" from being checked', async (t) => {
@@ -43,6 +46,6 @@ test('the report says so if incomplete entries keep "executed" from being checke
     })
   }
   const hint = /report every field of each entry/
-  t.regex((await fuzzOn(bare, searchOnly(2))).stdout, hint)
-  t.notRegex((await fuzzOn(core, searchOnly(2))).stdout, hint)
+  t.regex((await fuzzOn(bare, [...searchOnly(2), '--verbose'])).stdout, hint)
+  t.notRegex((await fuzzOn(core, [...searchOnly(2), '--verbose'])).stdout, hint)
 })

@@ -92,10 +92,14 @@ test('a reset on a vote that is denied in a new term passes with a note', async 
 
 test('unreported resets are listed as untested', async (t) => {
   const core = basic()
-  const never = await replay((line) => core(line).replace(/,"electionTimerReset":\w+/, ''))
+  const never = await replay(
+    (line) => core(line).replace(/,"electionTimerReset":\w+/, ''),
+    splitVote,
+    '--verbose',
+  )
   t.is(never.code, 0)
   t.regex(never.stdout, /Not reached:.*timer resets +untested: report/s)
-  const sometimes = await replay(reporting('Timeout', undefined))
+  const sometimes = await replay(reporting('Timeout', undefined), splitVote, '--verbose')
   t.regex(sometimes.stdout, /timer resets +untested in \d+ steps/)
 })
 
