@@ -14,18 +14,30 @@ import { copyState, findWrite } from './StateCopies.ts'
 import { viewCounts, viewState } from './StateViews.ts'
 import { type PauseContext, warnIfSlow } from './Steps.ts'
 
+interface Copied {
+  readonly state: Json
+  readonly copy: Json
+}
+
+interface CheckedTurn {
+  /** The size up to which this turn's trials get a copy. */
+  readonly maxValues: number
+  /** The calls whose trials have had a copy, and those copies. */
+  readonly calls: Call[]
+  readonly copies: Copied[]
+}
+
 /** The stand-ins for a leader's state, which follow it from one command to the next. */
 export interface CommandChecker extends PauseContext {
   /** The application's machine, which does not freeze its results. */
   readonly machine: EncodedMachine
   /** A copy is fast to read, but a write to it is found only by comparing all of it, once per turn. */
-  copied?: { readonly state: Json; readonly copy: Json } | undefined
+  copied?: Copied | undefined
   /** An estimate of the number of values in the state. */
   values?: number
   /** The views that have been created since the root was last dropped, and the most for one command. */
   views?: { root?: Json; count: number; most: number } | undefined
-  /** The size up to which this turn's trials get the copy, and the calls whose trials have had it. */
-  turn?: { readonly maxValues: number; readonly calls: Call[]; hasDiffered: boolean } | undefined
+  turn?: CheckedTurn | undefined
 }
 
 /** Returns the member of a call's result that a trial on a stand-in does not repeat, if any. */
@@ -58,11 +70,12 @@ const checkCall = (checker: CommandChecker, call: Call, backlog: number): string
   const turn = (checker.turn ??= {
     maxValues: Math.min(2000 + 400 * backlog, 100_000),
     calls: [],
-    hasDiffered: false,
+    copies: [],
   })
   const copyOf = (state: Json): Json => {
     const { copied } = checker
     checker.copied = { state, copy: copyState(state, turn.maxValues, copied?.state, copied?.copy) }
+    turn.copies.push(checker.copied)
     return checker.copied.copy
   }
   const { values = 0 } = checker
@@ -71,11 +84,7 @@ const checkCall = (checker: CommandChecker, call: Call, backlog: number): string
   // The state may shrink, so the estimate decays until the copy gets another try.
   else checker.values = values > turn.maxValues ? values - 1 : 2 * turn.maxValues
   const differs = O.isSome(onCopy) ? onCopy.value : replayOnView(checker, call)
-  if (differs === undefined) return undefined
-  const mistake = findMistake(call, differs)
-  // An earlier write to the copy may have caused the difference, and this command may have replaced that part.
-  turn.hasDiffered ||= differs === 'state' || mistake === undefined
-  return mistake
+  return differs && findMistake(call, differs)
 }
 
 const SLOW_CHECK = 'Make apply read less of the state, or test it and set checkCommands to false.'
@@ -103,14 +112,22 @@ export const checkedApply =
     return result
   }
 
+/**
+ * Returns true if no trial has modified its copy. The last copy does not suffice, because a later command of the
+ * turn may have replaced the part to which an earlier one wrote.
+ */
+const areIntact = (checker: CommandChecker, copies: readonly Copied[]): boolean =>
+  copies.every(({ state, copy }, k) => {
+    const { keys, values, isFrozen } = findWrite(state, copy, copies[k - 1]?.copy)
+    checker.values = Math.max(checker.values ?? 0, values)
+    return keys === undefined && !isFrozen
+  })
+
 /** Throws if one of this turn's commands has written to the copy, and names its entry. */
 export const finishTurn = (checker: CommandChecker): void => {
-  const { copied, turn, values = 0 } = checker
+  const { turn } = checker
   checker.turn = undefined
-  if (turn === undefined || turn.calls.length === 0) return
-  const found = findWrite(copied?.state, copied?.copy)
-  checker.values = Math.max(values, found.values)
-  if (found.keys === undefined && !turn.hasDiffered) return
+  if (turn === undefined || turn.calls.length === 0 || areIntact(checker, turn.copies)) return
   checker.copied = undefined
   for (const call of turn.calls) {
     const tried = E.tryCatch(() => tryOnCopy(call), E.toError)

@@ -75,16 +75,21 @@ export const copyState = <A>(state: A, maxValues: number, old?: A, oldCopy?: A):
   return isObject(state) ? (update(state, old, oldCopy) as A) : state
 }
 
-/** Returns the keys that lead to a modified member of a state's copy, and the number of values that it compared. */
-export const findWrite = (state: unknown, stateCopy: unknown) => {
-  let values = 0
-  const visitArray = (part: readonly unknown[], copy: readonly unknown[]): Key[] | undefined => {
+/**
+ * Returns the keys that lead to a modified member of a state's copy, and the number of values that it compared.
+ * `isFrozen` is true if the application has frozen a part of the copy, which then ignores writes too.
+ *
+ * @param compared a copy that has no modified member. The parts that it shares with this one are skipped.
+ */
+export const findWrite = (state: unknown, stateCopy: unknown, compared?: unknown) => {
+  let [values, isFrozen] = [0, false]
+  const visitArray = (part: unknown[], copy: unknown[], known?: Members): Key[] | undefined => {
     const { length } = part
     values += length
     for (let k = 0; k < length; k++) {
       const [member, other] = [part[k], copy[k]]
       if (member === undefined) return visitObject(part as never, copy as never)
-      const keys = member === other ? undefined : visit(member, other)
+      const keys = member === other ? undefined : visit(member, other, known?.[k])
       if (keys !== undefined) return [k, ...keys]
     }
     if (copy.length !== length) return [length]
@@ -92,22 +97,28 @@ export const findWrite = (state: unknown, stateCopy: unknown) => {
       ? visitObject(part as never, copy as never)
       : undefined
   }
-  const visitObject = (part: Members, copy: Members): Key[] | undefined => {
+  const visitObject = (part: Members, copy: Members, known?: Members): Key[] | undefined => {
     if (!Array.isArray(part) && Object.getPrototypeOf(copy) !== Object.prototype)
       return isPlain(part) ? ['__proto__'] : undefined
     const others = Object.keys(copy)
     let k = 0
     for (const key in part) {
-      const keys = key === others[k++] ? visit(part[key], copy[key]) : []
+      if (key !== others[k++]) return [key]
+      const [member, other] = [part[key], copy[key]]
+      const keys = member === other ? undefined : visit(member, other, known?.[key])
       if (keys !== undefined) return [key, ...keys]
     }
     values += k
     return others.length > k ? others.slice(k, k + 1) : undefined
   }
-  const visit = (part: unknown, copy: unknown): Key[] | undefined => {
-    if (Array.isArray(part) && Array.isArray(copy)) return visitArray(part, copy)
-    if (isObject(part) && isObject(copy)) return visitObject(part, copy)
-    return Object.is(part, copy) ? undefined : []
+  const visit = (part: unknown, copy: unknown, known: unknown): Key[] | undefined => {
+    if (!isObject(part) || !isObject(copy)) return Object.is(part, copy) ? undefined : []
+    if (copy === known) return undefined
+    isFrozen ||= !Object.isExtensible(copy)
+    const members = isObject(known) ? known : undefined
+    return Array.isArray(part) && Array.isArray(copy)
+      ? visitArray(part, copy, members)
+      : visitObject(part, copy, members)
   }
-  return { keys: visit(state, stateCopy), values }
+  return { keys: visit(state, stateCopy, compared), values, isFrozen }
 }

@@ -120,9 +120,22 @@ test('in a large state, a correct command is checked without a look at the other
   await t.throwsAsync(stopped, { message: /entry 1003: state.account.balance was modified/ })
 })
 
+test('a lost write is found after an earlier command has frozen that part with a saved function', async (t) => {
+  const { freeze } = Object
+  const machine = untypedMachine(bankOf(), (bank, isFaulty: boolean) => ({
+    state: isFaulty ? deposit(bank) : { ...bank, account: freeze(bank.account) },
+    response: 'ok',
+  }))
+  const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
+  t.deepEqual(await propose(false), E.right('ok'))
+  t.true(E.isLeft(await propose(true)))
+  await t.throwsAsync(stopped, { message: /entry 1003: state.account.balance was modified/ })
+})
+
 for (const [name, last] of Object.entries<Update>({
   leaves: (bank) => bank,
   copies: (bank) => ({ ...bank, account: { ...bank.account } }),
+  replaces: (bank) => ({ ...bank, account: { balance: 7 } }),
   moves: (bank) => ({ rows: bank.rows, archive: [bank.account] }),
 }))
   test(`a lost write among concurrent commands is named by its entry, if a later one ${name} that part`, async (t) => {
