@@ -1,5 +1,5 @@
 /**
- * The store's HTTP API, described in docs/internals/example-store.md. Every response body is one
+ * The store's HTTP API, described in examples/store/README.md. Every response body is one
  * line of JSON, except for a backup.
  */
 import { isUtf8 } from 'node:buffer'

@@ -1,5 +1,5 @@
 /**
- * Reads and validates a server's configuration file. See docs/internals/example-store.md for an
+ * Reads and validates a server's configuration file. See examples/store/README.md for an
  * example.
  */
 import { readFileSync } from 'node:fs'

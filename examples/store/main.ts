@@ -1,4 +1,4 @@
-/** The store's command line. See docs/internals/example-store.md. */
+/** The store's command line. See examples/store/README.md. */
 import { createJournal, restoreBackup } from 'raft-conformance/node'
 import { match, P } from 'ts-pattern'
 import { readConfig } from './Config.ts'

@@ -1,4 +1,4 @@
-/** Replays saved runs and generated traces on an implementation (docs/reference/adapter-protocol.md#replays). */
+/** Replays saved runs and generated traces on an implementation (docs/reference/fuzz.md#replays). */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { createTolerantMonitor } from '../check/runs/TolerantMonitor.ts'

@@ -145,6 +145,7 @@ test('excerpts on the Learn Raft pages mention no option and no option-specific 
 })
 
 const OTHER_PAGES = [
+  'examples/store/README.md',
   'spec/README.md',
   'src/raft/README.md',
   'traces/README.md',

@@ -20,3 +20,15 @@ test(`${PAGE} lists exactly the safety rules, with their kinds`, (t) => {
     Object.entries(SAFETY_RULES).map(([rule, { kind }]) => [rule, kind]),
   )
 })
+
+test(`each rule in ${PAGE} links to a module that names it`, (t) => {
+  const page = readFileSync(PAGE, 'utf8')
+  for (const rule of Object.keys(SAFETY_RULES)) {
+    const link = new RegExp(
+      String.raw`^\| .${rule}. \|.*\(\.\./\.\./(src/safety/\w+\.ts)\) \|$`,
+      'm',
+    )
+    const [, module] = link.exec(page) ?? []
+    t.true(module !== undefined && readFileSync(module, 'utf8').includes(`'${rule}'`), rule)
+  }
+})

@@ -2,7 +2,7 @@
  * `npm run demo -- cluster [--port N] [--folder DIR]`
  *
  * Runs five store servers on loopback and checks their traces with `check --follow`. Also serves a
- * dashboard and opens an interactive shell. See docs/internals/example-store.md.
+ * dashboard and opens an interactive shell. See examples/store/README.md.
  */
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'

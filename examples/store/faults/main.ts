@@ -3,7 +3,7 @@
  * [--election-timeout MS] [--snapshot-every N] [--strict] [--bugs]`
  *
  * Runs the store under fault injection and prints the results of three oracles (see
- * docs/internals/example-store.md). With `--bugs`, runs once per injected bug and fails if no
+ * examples/store/README.md). With `--bugs`, runs once per injected bug and fails if no
  * oracle detects that bug.
  */
 import { join } from 'node:path'

@@ -13,7 +13,7 @@ const locationOf = (file: ts.SourceFile, position: number): string =>
 /** Stops the translation because of the text at a position. */
 export const rejectAt = (file: ts.SourceFile, position: number, reason: string): never => {
   throw new Error(
-    `${locationOf(file, position)}: cannot be translated to Lean: ${reason}. Use the subset in docs/internals/proof.md, or extend scripts/proof/core.`,
+    `${locationOf(file, position)}: cannot be translated to Lean: ${reason}. Use the subset in scripts/proof/core/Translation.ts, or extend the translator.`,
     { cause: LOCATED },
   )
 }

@@ -1,6 +1,6 @@
 /**
  * Tests each intended difference between `spec/SafetyRules.tla` and the safety monitor. The runs are
- * in MCDifferences.tla, and docs/internals/safety-monitor.md gives the reason for each difference.
+ * in MCDifferences.tla. It and docs/internals/safety-monitor.md give the reason for each difference.
  */
 import test from 'ava'
 import type { SafetyRule } from '../../../src/safety/Rules.ts'
