@@ -141,7 +141,7 @@ test('a vote that is denied just after a restart points to leases', async (t) =>
   const { explanation } = await checkTrace(
     traceOf(lines, { options: ['CheckQuorum'], complete: [] }),
   )
-  t.regex(explanation, /may use LeaseRead/)
+  t.regex(explanation, /matches with the option LeaseRead/)
 })
 
 const electionAfterPreVote = (): string => {
