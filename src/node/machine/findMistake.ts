@@ -5,8 +5,8 @@ import type { EncodedMachine, Json } from '../../raft/EncodedMachine.ts'
 import type { Command, Index } from '../../raft/Scalars.ts'
 import { isSuspect } from './freeze.ts'
 import { isSame } from './isSame.ts'
-import { findDifference, formatPath } from './JsonValues.ts'
-import { copyState, findWrite } from './StateCopies.ts'
+import { findDifference, formatPath, isDense, isPlain, type Key } from './JsonValues.ts'
+import { copyState, findWrite, shallowCopy } from './StateCopies.ts'
 import { runAtOnce } from './Steps.ts'
 import { withTrialBuiltIns } from './TrialBuiltIns.ts'
 
@@ -27,6 +27,28 @@ type Input = Pick<Call, 'apply' | 'state' | 'command'>
 export const runTrial = ({ apply, command }: Input, state: Json): Outcome =>
   E.tryCatch(() => withTrialBuiltIns(state, () => apply(state, command)), E.toError)
 
+/** Returns the keys that lead to a trial's first write, even to a part that the application freezes before it. */
+const findIgnoredWrite = (input: Input): readonly Key[] | undefined => {
+  let found: readonly Key[] | undefined
+  const watch = (part: unknown, keys: readonly Key[]): unknown => {
+    if (!isPlain(part)) return part
+    const copy = shallowCopy(part)
+    for (const key of isDense(copy) ? copy.keys() : Object.keys(copy))
+      copy[key] = watch(copy[key], [...keys, key])
+    const refuse = (key: PropertyKey): false => {
+      found ??= [...keys, String(key)]
+      return false
+    }
+    return new Proxy(copy, {
+      set: (_, key, value) => Object.is(Reflect.get(copy, key), value) || refuse(key),
+      deleteProperty: (_, key) => !Object.hasOwn(copy, key) || refuse(key),
+      defineProperty: (_, key, given) => Reflect.defineProperty(copy, key, given) || refuse(key),
+    })
+  }
+  runTrial(input, watch(input.state, []) as Json)
+  return found
+}
+
 /**
  * Runs a trial on a new copy of the whole state, and throws if that modifies the copy. Returns undefined if the
  * state has a cycle, or more than `maxValues` values.
@@ -35,7 +57,8 @@ export const tryOnCopy = (input: Input, maxValues = Infinity): Outcome | undefin
   const copy = O.tryCatch(() => copyState(input.state, maxValues))
   if (O.isNone(copy)) return undefined
   const outcome = runTrial(input, copy.value)
-  const { keys } = findWrite(input.state, copy.value)
+  const found = findWrite(input.state, copy.value)
+  const keys = found.keys ?? (found.isFrozen ? findIgnoredWrite(input) : undefined)
   if (keys === undefined) return outcome
   throw new Error(
     `${formatPath(['state', ...keys])} was modified in place. The state is frozen, so that write would be lost. Copy the parts that you change`,

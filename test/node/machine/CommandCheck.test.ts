@@ -1,45 +1,27 @@
-/** A command does not succeed if its write is lost or its result can differ, and every other command does. */
-import { randomUUID } from 'node:crypto'
-import { createRequire } from 'node:module'
+/** A command does not succeed if its write is lost, and every correct command does. */
 import { deserialize, serialize } from 'node:v8'
-import { runInThisContext } from 'node:vm'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { produce } from 'immer'
-import { FIRST_ENTRIES } from '../../../src/node/machine/EntryChecks.ts'
 import { type Json, startNode } from '../../../src/node/Node.ts'
 import { eventually, ignoreWarning, memoryNetwork, memoryStorage, onLeader } from '../Helpers.ts'
 import { startSoleVoter, untypedMachine } from '../SoleVoter.ts'
-
-const { cloneDeep, set } = createRequire(import.meta.url)('lodash') as {
-  cloneDeep: <A>(value: A) => A
-  set: <A>(object: A, path: string, value: unknown) => A
-}
-
-const bankOf = (rows = 20) => ({
-  account: { balance: 0 },
-  rows: Array.from({ length: rows }, (_, id) => ({ id })),
-})
-type Bank = ReturnType<typeof bankOf>
-type Update = (bank: Bank) => unknown
-
-/** The numbers of rows for which a single command's trial gets a copy of the state, and a view. */
-const SIZES = [20, 3000]
-
-const machineOf = (update: Update, initial = bankOf()) =>
-  untypedMachine(initial, (bank) => ({ state: update(bank), response: 'ok' }))
-
-/** Compiles statements outside strict mode, where a write to a frozen object is ignored. */
-const sloppy = (statements: string) =>
-  runInThisContext(`(bank) => { ${statements}; return bank }`) as Update
+import {
+  type Bank,
+  bankOf,
+  cloneDeep,
+  counted,
+  machineOf,
+  oldLog,
+  set,
+  SIZES,
+  sloppy,
+  type Update,
+} from './Bank.ts'
 
 const deposit = (bank: Bank): Bank => set({ ...bank }, 'account.balance', 1)
 
-/** Returns the stored changes of a server that is past its first entries. */
-const oldLog = (): unknown[] => {
-  const append = Array.from({ length: FIRST_ENTRIES }, () => ({ term: 1, value: null }))
-  return [{ currentTerm: 1, log: { keep: 0, append } }]
-}
+const { freeze, isFrozen } = Object
 
 const BALANCE = 'state.account.balance'
 
@@ -67,6 +49,10 @@ const LOST_WRITES: Record<string, readonly [Update, string]> = {
     BALANCE,
   ],
   'a write after Object.freeze': [sloppy('Object.freeze(bank).account.balance = 1'), BALANCE],
+  'a write after a saved Object.freeze': [
+    (bank) => deposit({ ...bank, account: freeze(bank.account) }),
+    BALANCE,
+  ],
   'a write after structuredClone': [
     (bank) => deposit({ ...bank, rows: structuredClone(bank.rows) }),
     BALANCE,
@@ -121,7 +107,6 @@ test('in a large state, a correct command is checked without a look at the other
 })
 
 test('a lost write is found after an earlier command has frozen that part with a saved function', async (t) => {
-  const { freeze } = Object
   const machine = untypedMachine(bankOf(), (bank, isFaulty: boolean) => ({
     state: isFaulty ? deposit(bank) : { ...bank, account: freeze(bank.account) },
     response: 'ok',
@@ -178,127 +163,6 @@ test('the check reuses an index that is cached by identity, and finds a write th
   }
 })
 
-const counted = (result: (calls: number) => unknown): Update => {
-  let calls = 0
-  return () => result(calls++)
-}
-
-const DEADLINE = Date.now() + 365 * 86_400_000
-
-const DISAGREEMENTS: Record<string, readonly [Update, RegExp]> = {
-  randomUUID: [() => ({ id: randomUUID() }), /state.id is a string in one, and another string in/],
-  'a random key': [
-    () => ({ [randomUUID()]: 1 }),
-    /state\S+ is 1 in one, and undefined in the other/,
-  ],
-  'Date.now': [() => Math.floor(Date.now() / 1000), /state is \d+ in one, and \d+ in the other/],
-  'new Date': [() => [new Date().toISOString()], /state\[0\] is a string in one/],
-  'a Date': [() => [new Date()], /state\[0\] is an instance of Date in one/],
-  'Date()': [() => Date(), /state is a string in one, and another string/],
-  'a deadline': [() => Date.now() < DEADLINE, /state is true in one, and false in/],
-  'Temporal.Now.instant': [
-    () => Math.floor(Temporal.Now.instant().epochMilliseconds / 1000),
-    /state is \d+ in one/,
-  ],
-  'the date from Temporal.Now': [() => Temporal.Now.plainDateISO('UTC').year, /state is \d+ in/],
-  'the time from Temporal.Now': [() => Temporal.Now.plainTimeISO().hour, /state is \d+ in/],
-  'both from Temporal.Now': [() => Temporal.Now.plainDateTimeISO().year, /state is \d+ in/],
-  'a write that an inherited member blocks': [
-    sloppy('const scope = Object.create(bank.account); scope.balance = 1; return scope.balance'),
-    /state is 0 in one, and 1 in/,
-  ],
-  'the order of keys': [
-    counted((calls) => (calls % 2 ? { a: 1, b: 1 } : { b: 1, a: 1 })),
-    /state has its keys in another order/,
-  ],
-  'an alternating value': [counted((calls) => calls % 2), /state is 0 in one, and 1 in/],
-  'its first call': [counted((calls) => calls === 0), /state is true in one, and false in/],
-  'an exception': [
-    counted((calls) => calls === 0 || JSON.parse('')),
-    /only one of them threw ".*JSON/,
-  ],
-}
-
-for (const [name, [update, pattern]] of Object.entries(DISAGREEMENTS))
-  test(`a command does not succeed if its state depends on ${name}`, async (t) => {
-    const { propose, stopped } = await startSoleVoter(t, machineOf(update), oldLog())
-    t.like(await propose(1), { left: { _tag: 'OutcomeUnknown' } })
-    const { message } = await t.throwsAsync(stopped, { message: pattern })
-    t.regex(message, /^apply failed at entry 1002: two calls .* disagree: .* in the command\./)
-  })
-
-const [EMPTY, DEFAULT_ROW] = [[], { balance: 0 }]
-type Table = Record<string, unknown>
-
-/** The first command prepares the mistake in the second, which a restart or a snapshot between them would reveal. */
-const SEQUENCES: Record<string, readonly [Table, (table: Table) => Table, RegExp]> = {
-  'a lease': [
-    { until: DEADLINE, owner: 'a' },
-    (table) => (Date.now() < Number(table['until']) ? table : { ...table, owner: 'b' }),
-    /state.owner is a string in one, and another string/,
-  ],
-  'a dictionary without a prototype': [
-    { byName: Object.groupBy(['ann'], String) },
-    (table) => ({ ...table, isFree: !('constructor' in (table['byName'] as object)) }),
-    /state.isFree is true in one, and false .* Object.hasOwn/,
-  ],
-  'the identity of a constant': [
-    { queue: EMPTY },
-    (table) => ({ ...table, isIdle: table['queue'] === EMPTY }),
-    /state.isIdle is true in one, and false .* by identity/,
-  ],
-  'the identity of a shared row': [
-    { first: DEFAULT_ROW, all: [DEFAULT_ROW] },
-    (table) => ({ ...table, position: (table['all'] as unknown[]).indexOf(table['first']) }),
-    /state.position is 0 in one, and -1/,
-  ],
-  'a write to a constant in the state': [
-    { ann: DEFAULT_ROW },
-    (table) => set({ ...table }, 'ann.balance', 100),
-    /state.ann.balance was modified/,
-  ],
-}
-
-for (const [name, [added, update, message]] of Object.entries(SEQUENCES))
-  test(`a command does not succeed if it depends on ${name}, even from the same turn`, async (t) => {
-    for (const rows of SIZES) {
-      const machine = untypedMachine<Table>(bankOf(rows), (table, isSecond: boolean) => ({
-        state: isSecond ? update(table) : { ...table, ...added },
-        response: 'ok',
-      }))
-      const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
-      const [, second] = await Promise.all([propose(false), propose(true)])
-      t.like(second, { left: { _tag: 'OutcomeUnknown' } })
-      t.regex((await t.throwsAsync(stopped, { message })).message, /^apply failed at entry 1003:/)
-    }
-  })
-
-test('if only a response differs, its command and the retries fail, and no server stops', async (t) => {
-  const stored: unknown[] = []
-  const machine = untypedMachine(0, (count, isFaulty: boolean) => ({
-    state: count + 1,
-    response: { at: isFaulty ? Date.now() : 0 },
-  }))
-  const assertNamed = (result: unknown): void => {
-    t.like(result, { left: { _tag: 'ResponseNotSaved' } })
-    t.regex(JSON.stringify(result), /"message":"two calls .* disagree: response.at is \d+ in one/)
-  }
-  const first = await startSoleVoter(t, machine, stored)
-  const session = { clientId: await onLeader([first], first.openSession), sequenceNum: 1 }
-  const [before, faulty, after] = await Promise.all(
-    [false, true, false].map((c) => first.propose(c)),
-  )
-  assertNamed(faulty)
-  t.deepEqual([before, after], [E.right({ at: 0 }), E.right({ at: 0 })])
-  t.regex(first.warnings[0] ?? '', /^at entry 4, two calls/)
-  for (let k = 0; k < 3; k++) assertNamed(await first.propose(true, session))
-  await first.stop()
-  const second = await startSoleVoter(t, machine, stored)
-  assertNamed(await second.propose(true, session))
-  t.deepEqual(await second.propose(false, { ...session, sequenceNum: 2 }), E.right({ at: 0 }))
-  t.is(await second.read(), 5)
-})
-
 const withBalance = (bank: Bank, balance: number): Bank => ({ ...bank, account: { balance } })
 const increment = (bank: Bank): Bank => withBalance(bank, bank.account.balance + 1)
 const incrementInPlace = (copy: Bank): Bank =>
@@ -309,7 +173,7 @@ const deepFreeze = <A>(value: A): A => {
   return Object.freeze(value)
 }
 
-const { freeze, isFrozen } = Object
+const EMPTY: unknown = []
 
 const CORRECT: Record<string, Update> = {
   immer: (bank) => produce(bank, (draft) => void draft.account.balance++),
