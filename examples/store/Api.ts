@@ -123,6 +123,8 @@ const failureResponse = (error: NodeError, scheme: Scheme, url: string): Respons
   switch (error._tag) {
     case 'Rejected':
       if (error.reason === 'NotLeader') return redirect(error.leader, scheme, url)
+      if (error.reason === 'CatchUpFailed')
+        return errorResponse(503, 'the new server did not catch up; see its output for the cause')
       return error.reason === 'InvalidTarget'
         ? errorResponse(400, 'expected the id of a voter other than the leader; see /status')
         : errorResponse(503, `the leader rejected the request (${error.reason}); retry later`)

@@ -24,7 +24,7 @@ const restore = (config: string, file: string): void => {
   const { directory, cluster, id, initialVoters } = readConfig(config)
   if (initialVoters.some((voter) => voter !== id))
     throw new Error(
-      `${config}: a restored cluster begins with one voter; set initialVoters to ["${id}"], and add the other servers later`,
+      `${config}: a restored cluster begins with one voter; restore only that server, with itself as initialVoters, and then init and add each other server`,
     )
   restoreBackup(file, directory, { cluster, id })
   process.stdout.write(`restored ${file} to ${directory} for ${id}\n`)
