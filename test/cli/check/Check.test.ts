@@ -74,7 +74,7 @@ test(
   'an unknown key',
   rejects,
   [header, '{"server":"s1","term":1}'],
-  'run.ndjson:2: the line has the unknown key "term", expected one of server, group, action, actions, args, message, shortened, state, sent, digest, earlierDigests, reads, results, rejectedChanges, diskLost, interrupted, note; correct the key, or move custom data to the top-level "note" field',
+  'run.ndjson:2: the line has the unknown key "term", expected one of server, group, action, actions, args, message, shortened, state, sent, digest, earlierDigests, executed, applied, reads, results, rejectedChanges, diskLost, interrupted, note; correct the key, or move custom data to the top-level "note" field',
 )
 test(
   'a server that is not listed in the header',

@@ -59,15 +59,19 @@ test('an empty run does not hide the failure of another', async (t) => {
   t.is(await main(['check', 'suite'], io), 1)
 })
 
-test('a slow suite prints each failure before the report, and a fast one does not', async (t) => {
-  const files = { a: traceOf(RUNS.suspicious), b: traceOf(RUNS.conforming) }
+test('a slow suite prints each new worst failure before the report, and a fast one does not', async (t) => {
+  const files = {
+    a: traceOf(RUNS.suspicious),
+    b: traceOf(RUNS.suspicious),
+    c: traceOf(RUNS.twoLeaders),
+  }
   for (const [step, expected] of [
     [0, /^$/],
-    [3000, /^a:5: conformance: deviates/m],
+    [700, /^a:5: .* \(still checking\)\nc:5: safety: violates .*\n$/],
   ] as const) {
     const { io, stderr } = memoryIo(files)
     let time = 0
-    t.is(await main(['check', 'a', 'b'], { ...io, now: () => (time += step) }), 1)
+    t.is(await main(['check', 'a', 'b', 'c'], { ...io, now: () => (time += step) }), 1)
     t.regex(stderr(), expected)
   }
 })
@@ -94,7 +98,7 @@ for (const [name, files, flags] of sweep(
       let pauses = 0
       const trapSignals: Io['trapSignals'] = (report) => ({
         pause: () =>
-          stderr().includes('still checking') && ++pauses === 50
+          stderr().includes('VoteRetention (still checking)') && ++pauses === 50
             ? new Promise(() => void report('SIGTERM').then(resolve))
             : undefined,
         release: () => Promise.resolve(),

@@ -322,7 +322,7 @@ test(
   'an invalid line',
   rejects,
   { 's1.ndjson': `${file(s1Lines)}{"server":"s1","acton":1}\n`, 's2.ndjson': file(s2Lines) },
-  's1.ndjson:4: the line has the unknown key "acton", expected one of server, group, action, actions, args, message, shortened, state, sent, digest, earlierDigests, reads, results, rejectedChanges, diskLost, interrupted, note; correct the key, or move custom data to the top-level "note" field',
+  's1.ndjson:4: the line has the unknown key "acton", expected one of server, group, action, actions, args, message, shortened, state, sent, digest, earlierDigests, executed, applied, reads, results, rejectedChanges, diskLost, interrupted, note; correct the key, or move custom data to the top-level "note" field',
 )
 test(
   'files without events',
