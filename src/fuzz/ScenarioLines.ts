@@ -67,6 +67,8 @@ export const decodeScenarioLine = (
       : E.as(decodeValue(DeliverAll, 'the line', value), { deliver: servers })
   }
   return E.flatMap(decode(), ({ server = servers[0] ?? '', ...line }) => {
+    if (line.expect !== undefined && Object.keys(line.expect).length === 0)
+      return E.left('"expect" is empty, so it would always be met; add what the server must show')
     const unknown = [server, ...(line.deliver ?? [])].find((id) => !servers.includes(id))
     return unknown === undefined
       ? E.right({ server, ...line })

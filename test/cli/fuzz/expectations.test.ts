@@ -72,7 +72,11 @@ test('a malformed line is an error that gives its number', async (t) => {
   for (const [line, error] of [
     [{ server: 's1', expect: { commitIndex: 1 } }, /unknown key "commitIndex"/],
     [{ server: 's1', action: 'Timeout', expect: {} }, /unknown key "action"/],
-    [{ server: 's9', expect: {} }, /names "s9", expected a server listed in the header/],
+    [{ server: 's1', expect: {} }, /"expect" is empty/],
+    [
+      { server: 's9', expect: { failed: [] } },
+      /names "s9", expected a server listed in the header/,
+    ],
     [{ deliver: ['s1', 's9'] }, /names "s9"/],
     [{ deliver: 'everything' }, /expected "all"/],
   ] as const) {
@@ -81,4 +85,12 @@ test('a malformed line is an error that gives its number', async (t) => {
     t.regex(stderr, /run\.ndjson:6: /)
     t.regex(stderr, error)
   }
+})
+
+test('an expectation with a repeated key is an error, because the first one would be ignored', async (t) => {
+  const { 'run.ndjson': text } = traceOf({ servers: ['s1', 's2', 's3'] }, ...committed)
+  const line = '{"server":"s1","expect":{"succeeded":["y"],"succeeded":["x"]}}\n'
+  const { code, stderr } = await fuzzOn(basic(), ['run.ndjson'], { 'run.ndjson': text + line })
+  t.is(code, 2)
+  t.regex(stderr, /run\.ndjson:6: .*"succeeded" twice/)
 })
