@@ -27,7 +27,10 @@ export const downloadBackup = async (
   try {
     for (let redirects = 0; ; redirects++) {
       const response = await get(url, tls)
-      if (response.statusCode === 200) return await saveBackup(file, response)
+      if (response.statusCode === 200) {
+        await saveBackup(file, response)
+        return
+      }
       const [{ location }, body] = [response.headers, await text(response)]
       if (location === undefined || redirects === MAX_REDIRECTS) throw new Error(body.trim())
       url = location

@@ -43,7 +43,8 @@ const LaterNow: Partial<typeof Temporal.Now> = {
   plainTimeISO: (zone) => zoned(zone).toPlainTime(),
 }
 
-const [{ freeze, isFrozen }, clone] = [Object, structuredClone]
+const { freeze, isFrozen } = Object
+const clone = structuredClone
 const isStandIn = (value: unknown): boolean => isCopy(value) || targetOf(value) !== undefined
 
 const withoutViews = (value: unknown): unknown => {

@@ -54,8 +54,10 @@ test('advice about a limit becomes a button, but the name of a server does not',
 
 test('a problem with the dropped files says what to do on the page', async (t) => {
   const adviceFor = async (files: Parameters<typeof checkOnSite>[0]) =>
-    withButtons((await checkOnSite(files)).summary.first?.headline ?? '').at(0)
-  t.regex(String(await adviceFor({ 'logs/s1.log': '' })), /drop the files themselves$/)
+    withButtons((await checkOnSite(files)).summary.first?.headline ?? '')
+      .filter((part) => typeof part === 'string')
+      .join('')
+  t.regex(await adviceFor({ 'logs/s1.log': '' }), /drop the files themselves$/)
   const cut = gzipSync(traceOf(RUNS.conforming)).subarray(0, 40)
-  t.regex(String(await adviceFor({ 'run.gz': cut })), /cannot read concatenated .* drop the output/)
+  t.regex(await adviceFor({ 'run.gz': cut }), /cannot read concatenated .* drop the output/)
 })
