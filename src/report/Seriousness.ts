@@ -1,4 +1,5 @@
 /** The one order in which every report presents the runs of a check. */
+import { failsRun } from '../check/ConformanceResult.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { firstViolation } from '../check/Verdict.ts'
 
@@ -6,7 +7,9 @@ import { firstViolation } from '../check/Verdict.ts'
 const SERIOUSNESS = [
   'property',
   'precaution',
-  'deviation',
+  'unexplained',
+  'suspicious',
+  'benign',
   'inconclusive',
   'waived',
   'stall',
@@ -15,8 +18,11 @@ const SERIOUSNESS = [
 
 export type Seriousness = (typeof SERIOUSNESS)[number]
 
-export const seriousnessOf = ({ verdict, safety, policy, progress }: CheckedRun): Seriousness => {
-  if (verdict === 'failed') return firstViolation(safety, policy)?.kind ?? 'deviation'
+export const seriousnessOf = (run: CheckedRun): Seriousness => {
+  const { verdict, safety, conformance, policy, progress } = run
+  const deviation = conformance?.deviations.find((each) => failsRun(each, policy.strict))
+  const failure = firstViolation(safety, policy) ?? deviation
+  if (failure !== undefined) return failure.kind
   if (verdict === 'inconclusive') return verdict
   if (safety.violations.length > 0) return 'waived'
   return progress.warnings.length > 0 ? 'stall' : 'none'

@@ -146,7 +146,7 @@ const showRuns = (
     counts,
     ...showToleratedDeviations(runs),
     ...titled('Notes:', [
-      ...showOnce(runs.map(showInferredOptions), verbose ? Infinity : MAX_NOTES_PER_KIND),
+      ...showOnce(runs.map(showInferredOptions), verbose ? Infinity : 1),
       ...showOtherNotes(runs, (run) => isShown(run) && !repeats.has(run)),
     ]),
   ]
@@ -213,9 +213,13 @@ export const suiteReport = (
       ? runs.flatMap((run) => showCheckedRun(run, verbose))
       : [...showRuns(summary, unchecked, verbose), ...(verbose ? gaps : briefGaps)]
   const briefReach = summary.reach === undefined ? [] : [`${summary.reach} (--verbose lists them)`]
+  const results = [...body, ...(verbose ? fullReach : briefReach)]
+  const { text = [] } = unmet?.outcome ?? {}
   return {
     summary,
-    text: [...body, ...(verbose ? fullReach : briefReach), ...(unmet?.outcome.text ?? [])],
+    text: runs.every(({ verdict }) => verdict === 'passed')
+      ? [...text, ...results]
+      : [...results, ...text],
     coverage: [...gaps, ...fullReach],
     unmet,
     verdict: verdictOf({ runs: runs.map((run) => run.verdict), unmet }),

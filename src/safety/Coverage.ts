@@ -2,6 +2,7 @@
  * Determines how thoroughly each rule was checked. A rule is `checked` only if no step could have
  * violated it, or a rule that it relies on, without the trace showing that.
  */
+import { isEtcdLog } from '../trace/etcd/Header.ts'
 import { locationOf, relyOn, type RuleCounts, type TraceLocation, recordGap } from './Findings.ts'
 import {
   causeOf,
@@ -174,6 +175,7 @@ export const describeGaps = (monitor: MonitorState): readonly string[] => {
   const { logged, header } = monitor
   const mayLogChanges =
     !header.complete?.includes('changes') &&
+    !isEtcdLog(header) &&
     [...gaps].some((gap) => isField(gap) && gap in RULES_BY_VARIABLE && logged[gap])
   return [
     ...COVERAGE_GAPS.filter((gap) => gaps.has(gap)).map((gap) => describeGap(gap, logged)),

@@ -233,7 +233,7 @@ test('accepting a readIndex deviation does not accept a read that no quorum conf
   const trace = traceOf([[early], { ...READ_INDEX, accept }])
   const { verdict, explanation } = await checkTrace(textOf(trace))
   t.is(verdict, 'failed')
-  t.regex(explanation, /pass --accept ServeRead\.unconfirmed$/m)
+  t.regex(explanation, /deviates \(unexplained: ServeRead\.unconfirmed\)/)
 })
 
 test('accepting a readIndex deviation does not accept a read that joins a round in progress', async (t) => {

@@ -38,7 +38,7 @@ test('a required rule that no run put to the test is inconclusive', async (t) =>
   t.is(code, 3)
   t.regex(
     stdout,
-    /no run fully tested ElectionRestriction, VoteRetention\n[^]* restart-after-vote +crash a voter.*\n$/,
+    /^--require: .* tested ElectionRestriction, VoteRetention\n[^]* restart-after-vote +crash a voter/,
   )
 })
 
@@ -148,10 +148,10 @@ test("no hint asks for a field that etcd's trace log cannot have", async (t) => 
     '--require=mismatched-append',
     '--verbose',
   )
-  t.notRegex(stdout, /Log .* to show/)
+  t.notRegex(stdout, /Log .* to show|declare/)
   t.regex(
     stdout,
-    /etcd's trace log does not show whether the tests reach these:\n +mismatched-append\n$/,
+    /etcd's trace log does not show whether the tests reach these:\n +mismatched-append\na: /,
   )
   t.regex(stdout, /reach these:\n +crash-during-step, [\w\s,-]*stale-snapshot/)
 })
@@ -228,6 +228,13 @@ test('a suite shows each finding in full once', async (t) => {
   const verbose = (await checkFiles(files, '--verbose')).stdout
   t.regex(verbose, /No run exercised these safety rules:\n {4}\w/)
   t.notRegex(verbose, /as above/)
+})
+
+test('runs are ordered by the kind of their first failing deviation', async (t) => {
+  const { benign, suspicious, unexplained } = RUNS
+  const files = { a: traceOf(benign), b: traceOf(suspicious), c: traceOf(unexplained) }
+  const { stdout } = await checkFiles(files, '--strict')
+  t.deepEqual(stdout.match(/^\w(?=:5: conformance)/gm), ['c', 'b', 'a'])
 })
 
 test('a suite states inferred options once', async (t) => {

@@ -75,11 +75,14 @@ for (const name of sweep(new Set(FILES.map(runOf)), 6))
   })
 
 /** Ranks a run by its JSON, without the code that orders the reports. A lower rank is more serious. */
-const rankOfJson = ({ verdict, violations = [], warnings = [] }: RunJson): number => {
+const rankOfJson = (run: RunJson): number => {
+  const { verdict, violations = [], deviations = [], warnings = [] } = run
+  const failing = deviations.find(({ kind, accepted }) => kind !== 'benign' && !accepted)
   const unwaived = violations.filter(({ waived }) => !waived)
   return [
     unwaived.some(({ kind }) => kind === 'property'),
     unwaived.length > 0,
+    failing?.kind === 'unexplained',
     verdict === 'failed',
     verdict === 'inconclusive',
     violations.length > 0,
@@ -92,6 +95,7 @@ interface RunJson {
   readonly file: string
   readonly verdict: string
   readonly violations?: readonly { readonly kind: string; readonly waived: boolean }[]
+  readonly deviations?: readonly { readonly kind: string; readonly accepted: boolean }[]
   readonly warnings?: readonly unknown[]
 }
 
@@ -117,6 +121,6 @@ for (const [k, names] of sweep([...SETS.entries()], 2))
       cli.files.get('run.html')?.replace(/.*<h1[^>]*>(.*)<\/h1>.*/s, '<h1>$1</h1>'),
       element('h1', {}, printed).markup,
     )
-    if (summary.severity === 'passed') t.true(runs.every((run) => rankOfJson(run) === 6))
+    if (summary.severity === 'passed') t.true(runs.every((run) => rankOfJson(run) === 7))
     else t.true(printed.startsWith(`${worst?.file}:`), `${printed} in ${names.join(' ')}`)
   })
