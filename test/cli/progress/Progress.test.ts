@@ -76,7 +76,7 @@ test('progress fails a stuck run, but not at a line before the stall', async (t)
 test('check warns of a stuck run in text, JSON and annotations, and still passes it', async (t) => {
   const text = specIo(STUCK, { environment: { GITHUB_ACTIONS: 'true' } })
   t.is(await main(['check', '--safety-only', 'run.ndjson'], text.io), 0)
-  t.true(text.stdout().includes(`\n${WARNING.join('\n')}\nReached:`))
+  t.true(text.stdout().startsWith(`${WARNING.join('\n')}\nrun.ndjson: safety:`))
   t.is(
     text.stderr(),
     `::warning file=run.ndjson,line=48,title=raft-conformance%3A stuck::${WARNING.join('%0A')}\n`,
