@@ -6,13 +6,14 @@
  * can confirm that a read is fresh as ReadIndex does: its leader has applied all committed entries,
  * and a quorum still follows it.
  */
+import { onlyConcernsClients } from './Agenda.ts'
 import { valueFor, withValue } from './ByServer.ts'
 import { assuming, check, count, relyOn, recordGap } from './Findings.ts'
-import { logOf } from './LeaderLogs.ts'
-import { isStaleRequest, type MonitoredStep, type ServedValue } from './MonitoredStep.ts'
+import { logOf, termAt } from './LeaderLogs.ts'
+import type { LeaderProgress } from './LeaderProgress.ts'
+import { isStaleRequest, mayHandle, type MonitoredStep, type ServedValue } from './MonitoredStep.ts'
 import {
   type IndexFact,
-  type LeaderProgress,
   type LogPrefix,
   type MonitorState,
   type PendingRead,
@@ -90,7 +91,9 @@ const beginRead = (monitor: MonitorState, step: MonitoredStep): PendingRead => {
     for (const other of monitor.servers.values())
       if (other !== server)
         required = higher(required, higher(other.clientVisible, other.leaderCommit))
-  return { own, required, onFollower: !mayLead, progress: progressOf(monitor, step), at }
+  const committed = monitor.order === 'per-server' ? 0 : (monitor.committed?.index ?? 0)
+  const progress = progressOf(monitor, step)
+  return { own, required, onFollower: !mayLead, progress, term: server.minTerm, committed, at }
 }
 
 /** Returns true if a line without an action may be a lease read, which needs no ID. */
@@ -178,9 +181,46 @@ const checkFreshness = (monitor: MonitorState, step: MonitoredStep, read: Pendin
   ])
 }
 
-/** Returns true if a read began before its server led `term`, and may have its read index from an earlier term. */
-const precedesTerm = (read: PendingRead | undefined, term: number): boolean =>
-  read?.onFollower === true || (read?.progress?.term ?? term) !== term
+/** Records a response that may confirm a leader's pending reads. */
+const recordResponse = ({ terms }: MonitorState, step: MonitoredStep, served: number): void => {
+  if (served + step.server.reads.size === 0) return
+  const facts = terms.get(step.minTerm)
+  if (facts?.leader?.id !== step.server.id || onlyConcernsClients(step.line)) return
+  if (!mayHandle(step, 'AppendEntriesResponse')) return
+  const source = step.inputUnknown ? '' : (step.message?.source ?? '')
+  facts.respondedAt = withValue(facts.respondedAt, source, step.at.line)
+}
+
+/** Returns true if a leader may have had a lease, or a quorum's responses, after a read began. */
+const mayBeConfirmed = (monitor: MonitorState, id: string, begun: PendingRead): boolean => {
+  if (monitor.header.options?.includes('LeaseRead')) return true
+  const { respondedAt, logLength } = termFacts(monitor, begun.term)
+  const responded = (peer: string): boolean =>
+    peer === id || [peer, ''].some((key) => (valueFor(respondedAt, key) ?? 0) >= begun.at.line)
+  const log = logLength && { index: begun.progress?.commitIndex ?? 0, length: logLength.index }
+  const configurations = possibleConfigurations(monitor, begun.term, log, undefined)
+  return configurations?.some((each) => isQuorum(each, responded)) ?? true
+}
+
+/**
+ * Returns true if a read may have its read index from before `term`, and has since waited for a lagging state
+ * machine. A deposed leader that merely keeps a read until it is elected again has no such index.
+ */
+const mayHaveIndex = (
+  monitor: MonitorState,
+  { server, state }: MonitoredStep,
+  read: PendingRead,
+  term: number,
+): boolean => {
+  if (read.onFollower) return true
+  if (read.term >= term || monitor.terms.get(read.term)?.leader?.id !== server.id) return false
+  const { commitIndex = Infinity } = state
+  if (commitIndex < read.committed) return false
+  // The server may have forwarded the read to a leader in between, whose read index is from its own term.
+  if ((termAt(monitor.logs, term, commitIndex) ?? Infinity) > read.term) return true
+  const { inherited } = logOf(monitor.logs, read.term)
+  return commitIndex >= (inherited?.index ?? 0) && mayBeConfirmed(monitor, server.id, read)
+}
 
 const checkOwnCommit = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { server, state, at } = step
@@ -244,10 +284,11 @@ export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => 
   const { server, ledTerm, at } = step
   const { lastApplied: index = 0 } = step.state
   const served = monitor.servesReads ? servedReads(monitor, step) : NO_READS
+  recordResponse(monitor, step, served.length)
   for (const read of served) {
     if (read === undefined) count(monitor.findings, 'ReadFreshness', 'readStart')
     else checkFreshness(monitor, step, read)
-    if (ledTerm !== undefined && !precedesTerm(read, ledTerm))
+    if (ledTerm !== undefined && !(read && mayHaveIndex(monitor, step, read, ledTerm)))
       checkOwnCommit(monitor, step, ledTerm)
   }
   // A server that has forgotten a later term can confirm a deposed leader.

@@ -142,3 +142,47 @@ test('a leader may serve a read from its earlier term before it commits in the n
     ]).rules.ReadAfterOwnCommit.violated
   t.deepEqual([servesIn(1), servesIn(3)], [0, 1])
 })
+
+/** Returns the number of violations if s1 begins a read in term 1, and serves it at `commitIndex` in term 3. */
+const servedAfterReelection = (
+  { before = [], responders = [], commitIndex = 1 }: ReelectedLeader,
+  header: Partial<TraceHeader>,
+): number => {
+  const log = [1, 2, 2]
+  const leads = leader('s1', 1, [1], at(1, 1))
+  const lines: readonly TraceLine[] = [
+    leads,
+    ...before,
+    { server: 's1', reads: { begun: ['r'] } },
+    ...responders.map((source): TraceLine => ({
+      ...leads,
+      message: { type: 'AppendEntriesResponse', source, term: 1 },
+    })),
+    { ...follower('s1', 2, log, at(1, 1)), action: 'HandleAppendEntriesRequest' },
+    { ...leader('s1', 3, log, at(commitIndex, commitIndex)), reads: { served: ['r'] } },
+  ]
+  return monitorLines(lines, header).rules.ReadAfterOwnCommit.violated
+}
+
+interface ReelectedLeader {
+  readonly before?: readonly TraceLine[]
+  readonly responders?: readonly string[]
+  readonly commitIndex?: number
+}
+
+test('a read from an earlier term needs a quorum or a lease in that term, or the index of a later leader', (t) => {
+  for (const order of ORDERS) {
+    const five = { order, servers: ['s1', 's2', 's3', 's4', 's5'] }
+    t.is(servedAfterReelection({}, five), 1)
+    t.is(servedAfterReelection({ responders: ['s2', 's2'] }, five), 1)
+    t.is(servedAfterReelection({ responders: ['s2', 's3'] }, five), 0)
+    t.is(servedAfterReelection({}, { ...five, options: ['LeaseRead'] }), 0)
+    t.is(servedAfterReelection({ commitIndex: 2 }, five), 0)
+  }
+})
+
+test('a delayed response does not confirm a read that began after a later leader committed', (t) => {
+  const deposed = { before: [leader('s2', 2, [1, 2], at(2, 2))], responders: ['s3'] }
+  t.is(servedAfterReelection(deposed, { order: 'causal' }), 1)
+  t.is(servedAfterReelection(deposed, { order: 'per-server' }), 0)
+})
