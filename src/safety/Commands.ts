@@ -52,6 +52,8 @@ export interface CommandIndex {
   readonly mayLack: (server?: string) => boolean
   /** Returns true if lines show the end of every log, and the content of every entry that any log has had. */
   readonly knowsAll: () => boolean
+  /** Returns true if a success that is in no entry may be the name of a membership change or a registration. */
+  readonly claimUnnamed: (hash: number) => boolean
   /** Returns true if entries with this command may have been forgotten before those that `find` returns. */
   readonly mayHaveForgotten: (hash: number) => boolean
   /** Returns the content of the committed entry at an index, if a line shows it. */
@@ -69,6 +71,8 @@ interface Appended {
   readonly sequenceNum?: number | undefined
   /** True if only the step's action suggests that the entry is not a command. */
   readonly isPresumed?: boolean
+  /** True for a configuration or a registration, which a client can request although it has no `value`. */
+  readonly isUnnamed?: boolean
   readonly at: TraceLocation
 }
 
@@ -76,6 +80,8 @@ interface Appended {
 interface Appends {
   /** The latest log length that a line has shown. */
   length: number | undefined
+  /** The server's log after its latest step that shows it, or that may have appended a command. */
+  end: Pick<ServerFacts, 'logOwner' | 'logLength'>
   /** The earliest term in which the server may have appended a command without showing its log since. */
   unshownInTerm: number | undefined
   logsRequests: boolean
@@ -102,6 +108,18 @@ const mayHideRequest = ({ terms }: MonitorState, step: MonitoredStep): boolean =
   terms.get(step.server.minTerm)?.leader?.id === step.server.id &&
   !onlyConcernsClients(step.line)
 
+/** Returns a server's `end` after a step. A heartbeat or a read that omits the log hides no command. */
+const endAfter = ({ logged }: MonitorState, step: MonitoredStep, own: Appends): Appends['end'] => {
+  const { logOwner, logLength, commitIndex } = step.server
+  const mayHideCommand =
+    !logged.lastLogIndex ||
+    step.restarts ||
+    step.actions.some(isRequest) ||
+    commitIndex > (own.length ?? 0) ||
+    (step.inputUnknown && (step.showsSent || !onlyConcernsClients(step.line)))
+  return logLength !== undefined || mayHideCommand ? { logOwner, logLength } : own.end
+}
+
 /** Records the entries that leaders append, as far as their actions and arguments show the contents. */
 const createAppendLog = (monitor: MonitorState) => {
   const { logs } = monitor
@@ -109,8 +127,10 @@ const createAppendLog = (monitor: MonitorState) => {
   const refusals = createRefusals()
   let hasHiddenEntries = false
   const servers = new Map<string, Appends>()
-  for (const [id, { logLength: length }] of monitor.servers)
-    servers.set(id, { length, unshownInTerm: undefined, logsRequests: false })
+  for (const [id, { logOwner, logLength: length }] of monitor.servers) {
+    const end = { logOwner, logLength: length }
+    servers.set(id, { length, end, unshownInTerm: undefined, logsRequests: false })
+  }
   const remember = (step: MonitoredStep, term: number, index: number): void => {
     const { line, actions, inputUnknown, at } = step
     const { v: command, c: clientId, n: sequenceNum } = line.args ?? {}
@@ -149,6 +169,7 @@ const createAppendLog = (monitor: MonitorState) => {
       else refusals.add(step)
     } else if (mayHideRequest(monitor, step)) own.unshownInTerm ??= server.minTerm
     own.length = length ?? own.length
+    own.end = endAfter(monitor, step, own)
   }
   const contentAt = (term: number, index: number): Appended | undefined => {
     const content = contentOf(logs, term, index)
@@ -156,9 +177,10 @@ const createAppendLog = (monitor: MonitorState) => {
       const known = appended.get(contentId(term, index))
       return known?.term === term ? known : undefined
     }
-    const { value, clientId, sequenceNum } = content.entry
+    const { value, clientId, sequenceNum, configuration, registration } = content.entry
     const hash = typeof value === 'string' ? hashOfText(value) : null
-    return { term, hash, clientId, sequenceNum, at: content.at }
+    const isUnnamed = (configuration ?? registration) !== undefined
+    return { term, hash, clientId, sequenceNum, isUnnamed, at: content.at }
   }
   const forgottenThrough = (): number =>
     indexOfContent(Math.max(logs.contents.forgottenThrough(), appended.forgottenThrough()))
@@ -197,6 +219,8 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
   let hasLostTrack = header.mayLoseLines === true
   /** True once an entry whose content no line shows has been taken not to matter. */
   let hasSkipped = false
+  let unnamedEntries = 0
+  const claimedNames = new Set<number>()
   /** Indexes a term's entries up to the first unknown one. Returns true if none is left. */
   const indexTerm = (term: number): boolean => {
     const log = logOf(logs, term)
@@ -211,6 +235,7 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       if (content === undefined && index > old) return false
       indexedThrough.set(term, index)
       hasSkipped ||= content?.isPresumed ?? content === undefined
+      if (content?.isUnnamed === true) unnamedEntries++
       if (content === undefined || content.hash === null) continue
       const command = commands.get(content.hash) ?? { byTerm: [], isPartial: false }
       addCopy(command, { term, index, at: content.at })
@@ -234,7 +259,7 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       [...logs.grown].some((term) => mayBe(terms.get(term)?.leader?.id))
     )
   }
-  const isIndexed = ({ logOwner = 0, logLength = Infinity }: ServerFacts): boolean =>
+  const isIndexed = ({ end: { logOwner = 0, logLength = Infinity } }: Appends): boolean =>
     logLength <= (indexedThrough.get(termAt(logs, logOwner, logLength) ?? 0) ?? 0)
   return {
     add: (step) => {
@@ -249,7 +274,11 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       !hasSkipped &&
       !appends.hidesEntries() &&
       !mayLack() &&
-      [...monitor.servers.values()].every(isIndexed),
+      [...appends.servers.values()].every(isIndexed),
+    claimUnnamed: (hash) => {
+      if (claimedNames.size < unnamedEntries) claimedNames.add(hash)
+      return claimedNames.has(hash)
+    },
     mayHaveForgotten: commands.mayHaveForgotten,
     committedAt: (index) => {
       const { committed } = monitor

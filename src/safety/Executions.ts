@@ -1,6 +1,6 @@
 /**
  * Collects the effect of each entry on the state machine, from `applied` and `executed`, and passes the
- * committed entries on in log order. A committed command is not taken to be executed unless a line says so,
+ * committed entries on. A committed command is not taken to be executed unless a line says so,
  * because a state machine may detect a retry by an ID within the command.
  */
 import { hashOfJson, hashOfText } from '../trace/Digest.ts'
@@ -27,29 +27,46 @@ export const opaque = (value: unknown, at: TraceLocation): OpaqueValue => ({
 })
 
 export interface Execution {
-  readonly index: number
   readonly skipped: boolean
   response: OpaqueValue | undefined
+  writes: OpaqueValue | undefined
   readonly at: TraceLocation
 }
 
-/** Receives a committed entry. `followsUnknown` is true if the effect of the preceding command is unknown. */
-export type ExecutionListener = (
-  entry: AppliedEntry & { readonly at: TraceLocation },
-  followsUnknown: boolean,
-  step: MonitoredStep,
-) => void
+export interface ExecutedEntry extends AppliedEntry {
+  /** False if the entry has been passed on before, without its writes. */
+  readonly isFirst: boolean
+  readonly at: TraceLocation
+}
 
 export interface Executions {
   /** Reads a step. Call it after the step's commits are recorded. */
   readonly add: (step: MonitoredStep) => void
   readonly find: (index: number) => Execution | undefined
-  /** Returns true if the listener has received the last command at or before `index`, or a later one. */
-  readonly reaches: (index: number) => boolean
 }
 
-const describe = ({ skipped, response }: Execution): string =>
-  `${skipped ? 'skipped' : 'executed'}${response ? ` with the response ${response.shown}` : ''}`
+const describe = ({ skipped, response, writes }: Execution): string =>
+  (skipped ? 'skipped' : 'executed') +
+  (response ? ` with the response ${response.shown}` : '') +
+  (writes ? `${response ? ' and' : ' with'} the writes ${writes.shown}` : '')
+
+const differ = (a: OpaqueValue | undefined, b: OpaqueValue | undefined): boolean =>
+  a !== undefined && b !== undefined && a.hash !== b.hash
+
+/** Tracks the commands whose effect is known. They may be added in any order. */
+export const createKnownEffects = (commands: CommandIndex) => {
+  /** For an index, an earlier one such that the effect of every entry after it is known. */
+  const knownAfter = createWindow<number>()
+  /** Returns the last entry through `index` that may be a command with an unknown effect, or 0. */
+  const lastUnknown = (index: number): number => {
+    let last = index
+    while (knownAfter.get(last) !== undefined || commands.committedAt(last)?.hash === null)
+      last = knownAfter.get(last) ?? last - 1
+    if (last < index) knownAfter.set(index, last)
+    return last
+  }
+  return { lastUnknown, add: (index: number) => knownAfter.set(index, lastUnknown(index - 1)) }
+}
 
 /** Returns a function that finds the entry whose execution changed `executed`, if only one can have. */
 const createLastExecuted = (commands: CommandIndex) => {
@@ -76,37 +93,38 @@ const createLastExecuted = (commands: CommandIndex) => {
 export const createExecutions = (
   monitor: MonitorState,
   commands: CommandIndex,
-  listener: ExecutionListener,
+  listener: (entry: ExecutedEntry, step: MonitoredStep) => void,
 ): Executions => {
   const known = createWindow<Execution>()
   const findExecuted = createLastExecuted(commands)
-  /** The entries that wait for a line to show their commit, by ascending index. */
-  const uncommitted = new Map<number, Parameters<ExecutionListener>[0]>()
-  let highest = 0
-  let through = 0
-  const reaches = (index: number): boolean => {
-    while (through < index && commands.committedAt(through + 1)?.hash === null) through++
-    return through >= index
-  }
+  /** The entries that wait for a line to show their commit. */
+  const uncommitted = new Set<ExecutedEntry>()
   const record = (entry: AppliedEntry, at: TraceLocation): void => {
     const { index, skipped = false } = entry
-    const response = entry.response === undefined ? undefined : opaque(entry.response, at)
-    const execution = { index, skipped, response, at }
+    const [response, writes] = [entry.response, entry.writes].map((value) =>
+      value === undefined ? undefined : opaque(value, at),
+    )
+    const execution = { skipped, response, writes, at }
     const first = known.get(index)
-    if (first === undefined) known.set(index, execution)
-    else {
-      first.response ??= response
-      if (first.skipped !== skipped || (response && first.response?.hash !== response.hash))
-        check(monitor.findings, 'StateMachineDigest', false, () => [
-          `Entry ${index} was ${describe(first)} by one state machine, but ${describe(execution)} by another.`,
-          first.at,
-          first.response?.at,
-          at,
-        ])
-    }
+    if (first === undefined && known.mayHaveForgotten(index)) return
     // Every server applies an entry, and may apply it again after a restart, but it counts only once.
-    if (index > highest && uncommitted.size < WINDOW_SIZE) uncommitted.set(index, { ...entry, at })
-    highest = Math.max(highest, index)
+    const isNews = first === undefined || (first.writes === undefined && writes !== undefined)
+    if (isNews && uncommitted.size < WINDOW_SIZE) uncommitted.add({ ...entry, isFirst: !first, at })
+    if (first === undefined) return known.set(index, execution)
+    if (
+      first.skipped !== skipped ||
+      differ(first.response, response) ||
+      differ(first.writes, writes)
+    )
+      check(monitor.findings, 'StateMachineDigest', false, () => [
+        `Entry ${index} was ${describe(first)} on one line, but ${describe(execution)} on another.`,
+        first.at,
+        first.response?.at,
+        first.writes?.at,
+        at,
+      ])
+    first.response ??= response
+    first.writes ??= writes
   }
   const add = (step: MonitoredStep): void => {
     const { applied, executed, state } = step.line
@@ -114,13 +132,11 @@ export const createExecutions = (
     const index =
       executed === undefined ? undefined : findExecuted(state?.lastApplied ?? 0, executed)
     if (index !== undefined) record({ index }, locationOf(step.at))
-    for (const [index, entry] of uncommitted) {
-      if (index > (monitor.committed?.index ?? 0)) return
-      uncommitted.delete(index)
-      const followsUnknown = !reaches(index - 1)
-      through = Math.max(through, index)
-      listener(entry, followsUnknown, step)
+    for (const entry of uncommitted) {
+      if (entry.index > (monitor.committed?.index ?? 0)) return
+      uncommitted.delete(entry)
+      listener(entry, step)
     }
   }
-  return { add, find: known.get, reaches }
+  return { add, find: known.get }
 }

@@ -4,7 +4,7 @@
  */
 import { hashOfText } from '../trace/Digest.ts'
 import { show } from '../trace/explain.ts'
-import { type ExecutionListener, type Executions, opaque, type OpaqueValue } from './Executions.ts'
+import { createKnownEffects, type ExecutedEntry, opaque, type OpaqueValue } from './Executions.ts'
 import { assuming, locationOf, type TraceLocation } from './Findings.ts'
 import type { MonitoredStep, ServedValue } from './MonitoredStep.ts'
 import type { ResultContext } from './ResultContext.ts'
@@ -19,25 +19,28 @@ interface Version {
 /** The number of versions that are kept per key, at least, so that each read costs constant time. */
 const MAX_VERSIONS = 512
 
-export const createReadValueCheck = ({ monitor, agenda }: ResultContext) => {
+export const createReadValueCheck = ({ monitor, commands, agenda }: ResultContext) => {
   /** For each key's hash, its latest versions in log order. */
   const keys = createHashWindow<Version[]>()
-  /** The highest index whose writes are unknown. */
-  let unknownThrough = 0
-  const execute: ExecutionListener = ({ index, skipped, writes, at }, followsUnknown) => {
-    if (followsUnknown) unknownThrough = index - 1
-    if (writes === undefined && skipped !== true) unknownThrough = index
+  const effects = createKnownEffects(commands)
+  let highest = 0
+  const execute = ({ index, skipped, writes, at }: ExecutedEntry): void => {
+    if (writes !== undefined || skipped === true) effects.add(index)
+    highest = Math.max(highest, index)
     for (const [key, value] of Object.entries(writes ?? {})) {
       const hash = hashOfText(key)
       const versions = versionsOf(hash, at)
+      const position = versions.findLastIndex((version) => version.index < index) + 1
+      // A write that is logged late must not stand in for the later ones that have been forgotten.
+      if (position === 0 && index < highest) continue
       keys.set(hash, versions)
-      if (versions.push({ index, value: opaque(value, at) }) > 2 * MAX_VERSIONS)
-        versions.splice(0, MAX_VERSIONS)
+      versions.splice(position, 0, { index, value: opaque(value, at) })
+      if (versions.length > 2 * MAX_VERSIONS) versions.splice(0, MAX_VERSIONS)
     }
   }
   const versionsOf = (hash: number, at: TraceLocation): Version[] =>
     keys.get(hash) ?? (keys.mayHaveForgotten(hash) ? [] : [{ index: 0, value: opaque(null, at) }])
-  const check = (executions: Executions, step: MonitoredStep, served: ServedValue): void => {
+  const check = (step: MonitoredStep, served: ServedValue): void => {
     const { read, index, required, begunAt } = served
     const { id: server } = step.server
     const { key = '' } = read
@@ -46,7 +49,6 @@ export const createReadValueCheck = ({ monitor, agenda }: ResultContext) => {
     const hash = hashOfText(key)
     agenda.settle('ReadMatchesState', step, value.at, () => {
       if (index === undefined) return 'lastApplied'
-      if (!executions.reaches(index)) return 'applied'
       const versions = versionsOf(hash, value.at)
       const from = Math.min(index, required?.index ?? 0)
       const last = versions.findLastIndex((version) => version.index <= index)
@@ -55,7 +57,7 @@ export const createReadValueCheck = ({ monitor, agenda }: ResultContext) => {
       )
       const [oldest, newest] = [versions[first], versions[last]]
       if (oldest === undefined || newest === undefined) return 'limit'
-      if (oldest.index < unknownThrough) return 'applied'
+      if (oldest.index < effects.lastUnknown(index)) return 'applied'
       if (oldest.value.hash === value.hash) {
         // An earlier value is fresh only if the lines show every commit that preceded the read.
         if (first === last) return true

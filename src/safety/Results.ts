@@ -13,7 +13,6 @@ import { createDuplicateCheck } from './Duplicates.ts'
 import { createExecutions } from './Executions.ts'
 import { createFailureCheck } from './Failures.ts'
 import { createFateWatch } from './Fates.ts'
-import { recordGap } from './Findings.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
 import { createReadValueCheck } from './ReadValues.ts'
@@ -27,7 +26,7 @@ export interface ResultCheck {
 }
 
 export const createResultCheck = (monitor: MonitorState): ResultCheck => {
-  const { logged, findings, servers } = monitor
+  const { logged } = monitor
   const commands = createCommandIndex(monitor)
   const watch = createFateWatch(monitor)
   const agenda = createAgenda(monitor)
@@ -36,9 +35,9 @@ export const createResultCheck = (monitor: MonitorState): ResultCheck => {
   const checkFailures = createFailureCheck(context)
   const duplicates = createDuplicateCheck(context)
   const reads = createReadValueCheck(context)
-  const executions = createExecutions(monitor, commands, (...execution) => {
-    duplicates.execute(...execution)
-    reads.execute(...execution)
+  const executions = createExecutions(monitor, commands, (entry, step) => {
+    if (entry.isFirst) duplicates.execute(entry, step)
+    reads.execute(entry)
   })
   return {
     add: (step) => {
@@ -47,7 +46,7 @@ export const createResultCheck = (monitor: MonitorState): ResultCheck => {
       if (logged.applied) executions.add(step)
       if (logged.results) watch.update()
       agenda.resume(step)
-      for (const served of step.servedValues ?? []) reads.check(executions, step, served)
+      for (const served of step.servedValues ?? []) reads.check(step, served)
       if (!logged.results) return
       checkSuccesses(step)
       checkFailures(step)
@@ -57,9 +56,7 @@ export const createResultCheck = (monitor: MonitorState): ResultCheck => {
     finish: () => {
       agenda.finish()
       watch.finish()
-      const applied = [...servers.values()].map(({ lastApplied }) => lastApplied?.index ?? 0)
-      if (!executions.reaches(Math.max(...applied)))
-        recordGap(findings, ['ExecutedAtMostOnce'], 'applied')
+      duplicates.finish()
     },
   }
 }

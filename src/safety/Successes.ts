@@ -120,6 +120,7 @@ const reportAbsence = (context: ResultContext, success: ReportedSuccess, atEnd: 
   const { monitor, commands } = context
   const assumed = allCausesRead(monitor, atEnd ? 'end' : 'step')
   if (!assumed || !commands.knowsAll() || commands.mayHaveForgotten(success.hash)) return false
+  if (commands.claimUnnamed(success.hash)) return false
   check(monitor.findings, SUCCESS_RULE, false, () => [
     `${success.server.id} reported that the command ${success.shown} had succeeded, but no entry has that command. If it has another name in the log, use that name in "results".`,
     assuming(success.at, assumed),

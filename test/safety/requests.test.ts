@@ -153,6 +153,26 @@ test('a command of the initial log needs no arrival', (t) => {
   t.deepEqual(monitorLines([applies], { ...HEADER, initial }).violations, [])
 })
 
+test('a failure of a request from before the trace does not count against its retry', (t) => {
+  const fails: TraceLine = { server: 's2', results: { failed: ['a'] } }
+  const retried = (log: readonly ObservedEntry[], ...lines: readonly TraceLine[]) =>
+    monitorLines(
+      [
+        { ...ELECTED, state: { ...ELECTED.state, currentTerm: 2 } },
+        arrive('b'),
+        ...lines,
+        apply(1, { term: 2, value: 'b' }, {}),
+        apply(2, { term: 2, value: 'a' }, {}),
+      ],
+      { ...HEADER, initial: { s2: { currentTerm: 1, role: 'Follower', log } } },
+    ).rules.ExecutedAtMostOnce.status
+  t.is(retried([], fails, arrive('a')), 'checked')
+  t.is(retried([{ term: 1, value: 'a' }], arrive('a'), fails), 'checked')
+  t.is(retried([{ term: 1 }], arrive('a'), fails), 'checked')
+  t.is(retried([{ term: 1, value: 'a' }], arrive('a'), fails, fails), 'violated')
+  t.is(retried([{ term: 1, value: 'c' }], arrive('a'), fails), 'violated')
+})
+
 test('a definite failure of a forwarded command forbids its execution, and an unknown outcome does not', (t) => {
   const answering = (outcome: string) => [
     arrive('a'),
@@ -178,13 +198,18 @@ test('"executed" shows that a retry was executed again after another command', (
   t.not(executions(ending('b'), { complete: ['changes'] }), 'violated')
 })
 
-test('servers must agree on the response of an entry, and on whether it is skipped', (t) => {
+test('servers must agree on the response and the writes of an entry, and on whether it is skipped', (t) => {
   const digests = statusOf('StateMachineDigest')
   const second = (effect: Omit<AppliedEntry, 'index'>) =>
-    digests([apply(1, 'a', { response: 1 }), { server: 's2', applied: [{ index: 1, ...effect }] }])
+    digests([
+      apply(1, 'a', { response: 1, writes: { x: 1 } }),
+      { server: 's2', applied: [{ index: 1, ...effect }] },
+    ])
   t.is(second({ response: 2 }), 'violated')
   t.is(second({ skipped: true }), 'violated')
+  t.is(second({ writes: { x: 2 } }), 'violated')
   t.not(second({ response: 1 }), 'violated')
+  t.not(second({ writes: { x: 1 } }), 'violated')
 })
 
 test("a value may be the response of any of its command's entries, whatever the order of its keys", (t) => {
@@ -216,6 +241,32 @@ test('a success without an entry is a violation only if every entry and every se
   t.is(successes([apply(1, {}), success]), 'not checked')
   t.is(successes([apply(1, 'a'), success], { complete: ['changes'] }), 'not checked')
   t.deepEqual(monitorLines([success], { ...HEADER, initial: compacted }).violations, [])
+})
+
+test('each configuration or registration accounts for one name that succeeds without an entry', (t) => {
+  const succeeding = (...succeeded: readonly string[]) => ({ server: 's1', results: { succeeded } })
+  const configuration = { voters: ['s1'], learners: ['s2'] }
+  for (const entry of [{ configuration }, { registration: true } as const]) {
+    t.is(successes([apply(1, entry), succeeding('join', 'join')]), 'not checked')
+    t.is(successes([apply(1, entry), succeeding('join', 'a')]), 'violated')
+  }
+})
+
+test('a last line that omits the log hides a wrong result only if it may append a command', (t) => {
+  const header = { complete: ['steps'], order: 'causal' } as const
+  const { state, ...step } = apply(1, 'a', { response: 1 })
+  const applied = { ...step, state: { ...ELECTED.state, ...state, log: [{ term: 1, value: 'a' }] } }
+  const violated = (last: TraceLine) =>
+    monitorLines([ELECTED, applied, succeed('b', 1), succeed('a', 2), last], {
+      ...HEADER,
+      ...header,
+    }).violations.length
+  t.is(violated(BEGIN), 2)
+  t.is(violated({ server: 's1', action: 'AppendEntries' }), 2)
+  t.is(violated({ server: 's2', action: 'HandleAppendEntriesRequest' }), 2)
+  t.is(violated({ server: 's1', action: 'ClientRequest' }), 0)
+  t.is(violated({ server: 's1', state: { commitIndex: 2 } }), 0)
+  t.is(violated({ ...BEGIN, sent: [] }), 0)
 })
 
 const set = (index: number, key: string): TraceLine =>
@@ -253,6 +304,20 @@ test('a command whose writes are unknown hides a key until its next write', (t) 
     t.is(reads([set(1, 'x'), unknown, set(3, 'x'), BEGIN, serve('x', 2)]), 'violated')
   }
   t.is(reads([set(1, 'x'), apply(2, 'c', { skipped: true }), BEGIN, serve('x', 2)]), 'violated')
+})
+
+test('the effects of entries may be logged in any order, also after "executed"', (t) => {
+  const late = (index: number): TraceLine => ({
+    server: 's2',
+    applied: [{ index, writes: { x: index } }],
+  })
+  const lines = [arrive('a'), arrive('b'), apply(1, 'a'), apply(2, 'a')]
+  const executed = [...lines, { ...apply(3, 'b'), executed: 'b' }]
+  t.is(executions([...executed, late(2), late(1)]), 'violated')
+  t.is(executions([arrive('a'), ...executed, late(3), late(2), late(1)]), 'checked')
+  t.is(reads([...executed, late(3), late(1), BEGIN, serve('x', 1)]), 'violated')
+  t.is(reads([...executed, late(3), late(1), BEGIN, serve('x', 3)]), 'checked')
+  t.is(reads([...executed, late(1), late(2), BEGIN, serve('x', 3)]), 'not checked')
 })
 
 /** Returns the line with its first value replaced, or undefined if it has none. */
