@@ -5,6 +5,7 @@ import { allCausesRead } from './Agenda.ts'
 import { type Executions, opaque } from './Executions.ts'
 import { fateOf } from './Fates.ts'
 import { assuming, locationOf } from './Findings.ts'
+import type { EntryFact } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type ResultContext, showCommand } from './ResultContext.ts'
 
@@ -24,12 +25,22 @@ export const checkResponse = (
   const value = opaque(success.value, locationOf(step.at))
   agenda.settle('ResponseMatchesEntry', step, value.at, (horizon) => {
     const { byTerm = [], isPartial = false } = commands.find(hash) ?? {}
-    const copies = byTerm
+    const executionOf = (entry: EntryFact) =>
+      fateOf(monitor, entry) === 'committed' ? executions.find(entry.index) : undefined
+    const all = byTerm
       .flatMap(({ entries }) => entries.slice(-MAX_COPIES))
       .filter((entry) => fateOf(monitor, entry) !== 'lost')
-    const responses = copies.map((entry) =>
-      fateOf(monitor, entry) === 'committed' ? executions.find(entry.index)?.response : undefined,
-    )
+    // A session answers a skipped retry with its saved response, unless a line gives another (dissertation §6.3).
+    const saved = new Set<string>()
+    const copies = all.filter((entry) => {
+      const execution = executionOf(entry)
+      const { clientId, sequenceNum } = commands.committedAt(entry.index) ?? {}
+      if (!execution || clientId === undefined || sequenceNum === undefined) return true
+      const request = `${clientId} ${sequenceNum}`
+      if (!execution.skipped) saved.add(request)
+      return !execution.skipped || execution.response !== undefined || !saved.has(request)
+    })
+    const responses = copies.map((entry) => executionOf(entry)?.response)
     if (responses.some((response) => response?.hash === value.hash)) return true
     if (isPartial || commands.mayHaveForgotten(hash)) return 'limit'
     if (byTerm.some(({ entries }) => entries.length > MAX_COPIES)) return 'repeatedCommand'

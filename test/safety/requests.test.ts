@@ -225,6 +225,20 @@ test('a value is not checked while an entry with its command lacks a response', 
   )
 })
 
+test("a session's skipped retry has the saved response, unless a line gives another", (t) => {
+  const request = { value: 'a', clientId: 1, sequenceNum: 1 }
+  const answering = (value: unknown, retry: ObservedEntry, effect = {}) =>
+    responses([
+      apply(1, request, { response: 1 }),
+      apply(2, retry, { skipped: true, ...effect }),
+      succeed('a', value),
+    ])
+  t.is(answering(1, request), 'checked')
+  t.is(answering(2, request), 'violated')
+  t.is(answering('expired', request, { response: 'expired' }), 'checked')
+  t.is(answering(2, { ...request, clientId: 2 }), 'not checked')
+})
+
 test("with one file per server, a retry's entry may be read after its value", (t) => {
   const lines = [apply(1, 'a', { response: 1 }), succeed('a', 2), { server: 's2', state: {} }]
   const retried = [...lines, apply(2, 'a', { response: 2 })]
