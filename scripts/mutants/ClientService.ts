@@ -21,7 +21,12 @@ export const SERVICE_MISTAKES = [
 ] as const
 
 /** Further forms of those mistakes. */
-type Variant = 'LocalRead' | 'ReadIdsRestart' | 'ValueFromArrival' | 'RetryGetsCurrentValue'
+type Variant =
+  | 'WaitingReadReplaced'
+  | 'LocalRead'
+  | 'ReadIdsRestart'
+  | 'ValueFromArrival'
+  | 'RetryGetsCurrentValue'
 
 export type ServiceMistake = (typeof SERVICE_MISTAKES)[number] | Variant
 
@@ -198,6 +203,8 @@ const receive = (step: Step, source: ServerId, note: Note): void => {
   for (const request of frontend.requests.filter(({ origin }) => origin === server)) {
     const isShared =
       mistake === 'FollowerServesStaleRead' && isRead(request.event) && 'index' in note
+    if (mistake === 'WaitingReadReplaced' && (request.index ?? NaN) === note.index)
+      Object.assign(request, { index: Infinity, age: -Infinity })
     if (request.id !== note.id && !isShared) continue
     if (note.index === undefined) answer(step, request, note.value)
     else request.index = note.index

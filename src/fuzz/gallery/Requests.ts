@@ -59,6 +59,17 @@ const submitBatch = async (c: GalleryCluster): Promise<void> => {
   intercept(c)
 }
 
+/** Gives two reads to s2, which get the same index and then wait together for its state machine. */
+const readWhileApplyingLags = async (c: GalleryCluster): Promise<void> => {
+  if (!c.can?.includes('anyRole') || !c.options.includes('ReadIndex')) return
+  c.slowToApply.add('s2')
+  await proposeAndReplicate(c, 's1', 's2', 's3')
+  for (let k = 0; k < 2; k++) await readAt(c, 's2')
+  await exchange(c, ['s1', 's2'])
+  await replicate(c, 's1', 's2', 's3')
+  c.slowToApply.clear()
+}
+
 /** Returns true if every request that a server has accepted has a response. */
 const isAllAnswered = (c: GalleryCluster): boolean => {
   const answers = (['succeeded', 'failed', 'unknown'] as const).flatMap((kind) => reported(c, kind))
@@ -233,7 +244,11 @@ export const requestBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrap(c)
       await submitBatch(c)
-      return !(await settles(c, ['s1', 's2', 's3'], () => isAllAnswered(c)))
+      const leavesRequest = async () =>
+        !(await settles(c, ['s1', 's2', 's3'], () => isAllAnswered(c)))
+      if (await leavesRequest()) return true
+      await readWhileApplyingLags(c)
+      return leavesRequest()
     },
   },
   {

@@ -27,6 +27,11 @@ test('a follower that reads locally, or reuses IDs after a restart, serves a sta
     )
 })
 
+test('a follower that keeps one waiting read per index leaves a request unanswered', async (t) => {
+  const subject = coreSubject(serving('WaitingReadReplaced'))
+  t.true((await outcomesFor(subject, 'BatchedRequestNeverAnswered')).includes('affected'))
+})
+
 test('a read that a follower begins by itself does not count as a leader’s waiting read', async (t) => {
   const { begin, ask } = coreSubject()
   let count = 0
