@@ -77,7 +77,9 @@ const without = <A extends object>(given: A, drops: Drops): A =>
   Object.fromEntries(Object.entries(given).filter(([name]) => kept.has(name) || !drops(name))) as A
 
 const thinned = (line: TraceLine, drops: Drops): TraceLine => {
-  const { message, state, sent, args, ...named } = line
+  // A line that is left with only these two fields would no longer be a step.
+  const { results: _results, applied: _applied, ...step } = line
+  const { message, state, sent, args, ...named } = step
   const remaining = without(named, drops)
   return {
     ...remaining,

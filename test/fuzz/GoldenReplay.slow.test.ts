@@ -21,8 +21,6 @@ import {
 } from './GoldenReplay.ts'
 import { runOn } from './Runs.ts'
 
-const SCREEN_HEIGHT = 40
-
 const BASE: readonly OptionName[] = ['Compaction', 'SingleServerChanges']
 
 /** Sets of options, each with the situations that a replay does not reach. */
@@ -42,15 +40,18 @@ const MISSED: readonly (readonly [readonly OptionName[], string])[] = [
 
 for (const [options, missed] of MISSED)
   test.serial(
-    `a short report shows the situations reached with ${options.join(', ')}`,
+    `a verbose replay shows the situations reached with ${options.join(', ')}`,
     async (t) => {
       const paths = goldenTracesFor(options).map(({ name }) => `traces/golden/${name}.ndjson`)
       const files = Object.fromEntries(paths.map((path) => [path, readFileSync(path, 'utf8')]))
-      const { code, stdout, stderr } = await fuzzOn(reportingCore({ options }), paths, files)
+      const { code, stdout, stderr } = await fuzzOn(
+        reportingCore({ options }),
+        [...paths, '--verbose'],
+        files,
+      )
       t.is(code, 0, stdout + stderr)
       t.is(/Not reached:[^]*situations +(.*)/.exec(stdout)?.[1], missed, stdout)
       t.regex(stdout, /change-during-change \d/)
-      t.true(stdout.split('\n').length <= SCREEN_HEIGHT, stdout)
     },
   )
 

@@ -26,8 +26,8 @@ export const removeRandomFields = ({ header, lines }: OracleTrace, seed: number)
         )
       : given
   const thinLine = (line: Json): Json => {
-    // Conformance does not depend on `results`, so they take no part in the random selection.
-    const { message, state, sent, results: _, ...rest } = line
+    // Conformance does not depend on `results` or `applied`, so they take no part in the random selection.
+    const { message, state, sent, results: _results, applied: _applied, ...rest } = line
     const sends: readonly unknown[] = Array.isArray(sent) ? sent : []
     return {
       ...Object.fromEntries(Object.entries(rest).filter(([key]) => key === 'server' || !oneIn(6))),

@@ -9,12 +9,12 @@ export const bankOf = (rows = 20) => ({
   rows: Array.from({ length: rows }, (_, id) => ({ id })),
 })
 export type Bank = ReturnType<typeof bankOf>
-export type Update = (bank: Bank) => unknown
+export type BankUpdate = (bank: Bank) => unknown
 
 /** The numbers of rows for which a single command's trial gets a copy of the state, and a view. */
 export const SIZES = [20, 3000]
 
-export const machineOf = (update: Update, initial = bankOf()) =>
+export const machineOf = (update: BankUpdate, initial = bankOf()) =>
   untypedMachine(initial, (bank) => ({ state: update(bank), response: 'ok' }))
 
 /** Returns the stored changes of a server that is past its first entries. */
@@ -30,9 +30,9 @@ export const { cloneDeep, set } = createRequire(import.meta.url)('lodash') as {
 
 /** Compiles statements outside strict mode, where a write to a frozen object is ignored. */
 export const sloppy = (statements: string) =>
-  runInThisContext(`(bank) => { ${statements}; return bank }`) as Update
+  runInThisContext(`(bank) => { ${statements}; return bank }`) as BankUpdate
 
-export const counted = (result: (calls: number) => unknown): Update => {
+export const counted = (result: (calls: number) => unknown): BankUpdate => {
   let calls = 0
   return () => result(calls++)
 }

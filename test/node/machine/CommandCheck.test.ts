@@ -16,7 +16,7 @@ import {
   set,
   SIZES,
   sloppy,
-  type Update,
+  type BankUpdate,
 } from './Bank.ts'
 
 const deposit = (bank: Bank): Bank => set({ ...bank }, 'account.balance', 1)
@@ -25,7 +25,7 @@ const { freeze, isFrozen } = Object
 
 const BALANCE = 'state.account.balance'
 
-const LOST_WRITES: Record<string, readonly [Update, string]> = {
+const LOST_WRITES: Record<string, readonly [BankUpdate, string]> = {
   "lodash's set": [deposit, BALANCE],
   'an assignment outside strict mode': [sloppy('bank.account.balance++'), BALANCE],
   'a new key': [sloppy('bank.owner = "a"'), 'state.owner'],
@@ -117,7 +117,7 @@ test('a lost write is found after an earlier command has frozen that part with a
   await t.throwsAsync(stopped, { message: /entry 1003: state.account.balance was modified/ })
 })
 
-for (const [name, last] of Object.entries<Update>({
+for (const [name, last] of Object.entries<BankUpdate>({
   leaves: (bank) => bank,
   copies: (bank) => ({ ...bank, account: { ...bank.account } }),
   replaces: (bank) => ({ ...bank, account: { balance: 7 } }),
@@ -137,7 +137,7 @@ for (const [name, last] of Object.entries<Update>({
 
 test('a write to a cached part is found in the first entries', async (t) => {
   let cached: Bank['account'] | undefined
-  const update: Update = (bank) => set((cached ??= bank.account), 'balance', 1)
+  const update: BankUpdate = (bank) => set((cached ??= bank.account), 'balance', 1)
   const { propose, stopped } = await startSoleVoter(t, machineOf(update))
   t.true(E.isLeft(await propose(1)))
   await t.throwsAsync(stopped, { message: /entry 2: state.account.balance was modified/ })
@@ -175,7 +175,7 @@ const deepFreeze = <A>(value: A): A => {
 
 const EMPTY: unknown = []
 
-const CORRECT: Record<string, Update> = {
+const CORRECT: Record<string, BankUpdate> = {
   immer: (bank) => produce(bank, (draft) => void draft.account.balance++),
   structuredClone: (bank) => incrementInPlace(structuredClone(bank)),
   'structuredClone of a new object': (bank) => ({

@@ -4,11 +4,11 @@ import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { onLeader } from '../Helpers.ts'
 import { startSoleVoter, untypedMachine } from '../SoleVoter.ts'
-import { bankOf, counted, machineOf, set, sloppy, oldLog, SIZES, type Update } from './Bank.ts'
+import { bankOf, counted, machineOf, set, sloppy, oldLog, SIZES, type BankUpdate } from './Bank.ts'
 
 const DEADLINE = Date.now() + 365 * 86_400_000
 
-const DISAGREEMENTS: Record<string, readonly [Update, RegExp]> = {
+const DISAGREEMENTS: Record<string, readonly [BankUpdate, RegExp]> = {
   randomUUID: [() => ({ id: randomUUID() }), /state.id is a string in one, and another string in/],
   'a random key': [
     () => ({ [randomUUID()]: 1 }),
