@@ -119,8 +119,15 @@ export const gapsOf = (run: RunResults, verbose: boolean): readonly string[] => 
 export const furtherFieldNames = (run: RunResults): readonly string[] =>
   furtherFieldsOf(run).map(({ field }) => field)
 
-/** With this many lines on gaps, a passing report still fits in ten. */
-const MAX_GAP_LINES = 4
+/** With this many lines on gaps and one on further fields, a passing report still fits in ten. */
+const MAX_GAP_LINES = 3
+
+/** Puts the last gaps on one line, without their consequences. A user must still learn what to log. */
+const condensed = (gaps: readonly string[]): readonly string[] => {
+  if (gaps.length <= MAX_GAP_LINES) return gaps
+  const causes = gaps.slice(MAX_GAP_LINES - 1).map((gap) => gap.replace(/, so .*/, '.'))
+  return [...gaps.slice(0, MAX_GAP_LINES - 1), `${causes.join(' ')} (--verbose says why)`]
+}
 
 const ETCD_GAPS =
   "etcd's trace log omits fields, so some bugs cannot be detected (--verbose lists them)."
@@ -130,14 +137,13 @@ export const briefGapsOf = (runs: readonly RunResults[]): readonly string[] => {
   const extensible = runs.filter(({ header }) => !isEtcdLog(header))
   const passed = extensible.filter(({ verdict }) => verdict === 'passed')
   const fields = [...new Set(passed.flatMap(furtherFieldNames))].join(', ')
-  const lines = [
-    ...(extensible.length < runs.length ? [ETCD_GAPS] : []),
-    ...new Set(extensible.flatMap((run) => gapsOf(run, false))),
+  return [
+    ...condensed([
+      ...(extensible.length < runs.length ? [ETCD_GAPS] : []),
+      ...new Set(extensible.flatMap((run) => gapsOf(run, false))),
+    ]),
     ...(fields === '' ? [] : [`To check more, log ${fields} (--verbose says why).`]),
   ]
-  return lines.length > MAX_GAP_LINES
-    ? [...lines.slice(0, MAX_GAP_LINES - 1), 'The logging has more gaps (--verbose lists them).']
-    : lines
 }
 
 /**

@@ -28,9 +28,8 @@ const shown = (given: Partial<ReportedRun>, verbose = true): string =>
 test('the default report of a conforming run has two verdicts and the missing fields', (t) => {
   t.regex(
     shown({}, false),
-    /^run\.ndjson: safety: no violation found in 3 events\n( {2}.*, so .*\n){3} {2}The logging has more gaps .*\nrun\.ndjson: conformance: conforms\n$/,
+    /^run\.ndjson: safety: no violation found in 3 events\n( {2}.*, so .*\n){2} {2}.* not logged\. .*If lines omit .*--verbose says why\)\nrun\.ndjson: conformance: conforms\n$/,
   )
-  t.regex(shown({}), /\n {2}If lines omit .*/)
 })
 
 test('the verbose report lists the options and the compared and unobserved fields', (t) => {

@@ -65,7 +65,7 @@ test('a run without a violation exits with 0 and names the missing fields', asyn
   t.is(code, 0)
   t.regex(
     stdout,
-    /^run\.ndjson: safety: no violation found in 2 events\n( {2}\S+ .* not logged, so .*\n)+.*more gaps.*\nReached/,
+    /^run\.ndjson: safety: no violation found in 2 events\n( {2}\S+ .* not logged, so .*\n)+.*is not logged\. .*\nReached/,
   )
   const all = (await check(traceOf(TWO_TERMS), '--verbose')).stdout
   t.regex(all, /^ {2}state\.lastLogIndex is not logged, so lost entries cannot be detected\.$/m)
@@ -86,7 +86,7 @@ test('--require exits with 3 unless every named rule is fully checked', async (t
   const requiring = (names: string, lines = TWO_TERMS) => check(traceOf(lines), '--require', names)
   t.regex(
     (await requiring('ElectionSafety')).stdout,
-    /in 2 events\n[^]*no run fully tested ElectionSafety\n/,
+    /no run fully tested ElectionSafety\n[^]*in 2 events\n/,
   )
   const { code, stdout } = await requiring('ElectionSafety,LeaderAppendOnly,ReadFreshness')
   t.is(code, 3)
