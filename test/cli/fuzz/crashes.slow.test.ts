@@ -7,7 +7,7 @@ import { basic, fuzzOn, type FuzzOutput, fuzzStaged, type Responder, savedRun } 
 const CRASHES = ['--only', 'crashes', '--fail-fast']
 
 test('a correct Raft is interrupted in every kind of step', async (t) => {
-  const { code, stdout } = await fuzzStaged('', CRASHES)
+  const { code, stdout } = await fuzzStaged('', [...CRASHES, '--verbose'])
   t.is(code, 0, stdout)
   t.regex(
     stdout,
