@@ -14,7 +14,7 @@ import { showExploration } from '../../src/report/Exploration.ts'
 import { count, plural, wrapText } from '../../src/report/Format.ts'
 import { SCREEN_WIDTH } from '../../src/report/Screen.ts'
 import type { UnsafeBehavior } from '../../src/report/Unsafety.ts'
-import { SAFETY_RULE_NAMES, SAFETY_RULES } from '../../src/safety/Rules.ts'
+import { SAFETY_RULE_NAMES, type SafetyRule } from '../../src/safety/Rules.ts'
 import { explore, type TraceState } from '../../src/tla/Tla.ts'
 import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { FIGURE_3 } from '../proof/Signatures.ts'
@@ -139,8 +139,16 @@ const listed = (label: string, names: readonly string[]): readonly string[] =>
         (line, k) => (k === 0 ? '  ' : '    ') + line,
       )
 
-/** The specification has no clients, so its runs have no results of commands. */
-const RULES = SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].feature !== 'results')
+/** The specification has no clients and no state machine, so its runs never evaluate these rules. */
+const CLIENT_RULES: readonly SafetyRule[] = [
+  'SucceededCommandCommitted',
+  'FailedCommandNotCommitted',
+  'ExecutedAtMostOnce',
+  'ResponseMatchesEntry',
+  'ReadMatchesState',
+]
+
+const RULES = SAFETY_RULE_NAMES.filter((rule) => !CLIENT_RULES.includes(rule))
 
 /** Names the properties and rules that were checked, and the rules and options that were not. */
 const summarizeSafe = (report: ConformanceReport, models: readonly ModelSafety[]): StartCheck => {

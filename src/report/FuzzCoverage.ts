@@ -88,7 +88,7 @@ const showRecoveries = ({ totals, stage }: FuzzResults): readonly string[] =>
       : `${count(totals.recovered)} of ${plural(totals.runs, 'run')} ended with ${stage === 'elections' ? 'a leader that every member follows' : 'a commit on every member'}`,
   )
 
-/** Lists the findings and the refusals that did not fail the runs. */
+/** Lists the findings and the declined requests that did not fail the runs. */
 const showTolerated = ({ totals, mayDecline, stage }: FuzzResults): readonly string[] => {
   const deviations = Object.values(totals.deviations)
   const named = (...kinds: readonly string[]): string =>
