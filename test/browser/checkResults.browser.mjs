@@ -74,7 +74,7 @@ for (const options of [{}, PHONE])
 
     await choose(page, STUCK)
     t.true(await isInView(shown(page, 's2 is not catching up')))
-    t.regex(await page.locator('.results h2').innerText(), /^! Safety: no violation found/)
+    t.regex(await page.locator('.results h2').innerText(), /^! Warning: s2 is not catching up/)
     t.deepEqual(await violations(page, { within: '.verdict, .finding' }), [])
   })
 
