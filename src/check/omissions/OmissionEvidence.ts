@@ -12,7 +12,7 @@ import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { receivedBy } from '../search/Received.ts'
-import type { IndexInTerm, ServerHistory } from './ServerHistory.ts'
+import type { Acknowledged, IndexInTerm, ServerHistory } from './ServerHistory.ts'
 
 export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
   /** A summary of each server's lines through this one. */
@@ -144,8 +144,11 @@ export const mayHaveQuorum = (evidence: OmissionEvidence): boolean => {
   const hasChanges = (CHANGE_ACTIONS as readonly ActionName[]).some(takes)
   const { voters = hasChanges ? [] : initialVoters, newVoters = [] } =
     line.state?.configuration ?? {}
-  const covers = ({ term, index }: IndexInTerm = { term: 0, index: 0 }): boolean =>
-    term > currentTerm || (term === currentTerm && index >= commitIndex)
+  // A follower that has since entered a later term may have acknowledged the entry, but only if its log was ever that long.
+  const covers = (most: Acknowledged | undefined): boolean =>
+    most !== undefined &&
+    most.term >= currentTerm &&
+    (most.term === currentTerm ? most.index : most.highest) >= commitIndex
   const { responses } = histories.get(line.server) ?? {}
   const hasEntry = (id: string): boolean =>
     id === line.server

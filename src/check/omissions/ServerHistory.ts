@@ -13,6 +13,12 @@ export interface IndexInTerm {
   readonly index: number
 }
 
+/** The most that a server can have acknowledged in its latest term. */
+export interface Acknowledged extends IndexInTerm {
+  /** The highest index that it can have acknowledged in any term. */
+  readonly highest: number
+}
+
 export interface ServerHistory {
   hasRestarted?: boolean
   /** True if the search has matched a line that names no action with a Restart, and with nothing else. */
@@ -28,10 +34,9 @@ export interface ServerHistory {
   leading?: TraceLine
   /** The matchIndex that the latest successful response logs. */
   loggedMatch?: number | undefined
-  /** The most that the server's responses can have acknowledged. */
-  acknowledged?: IndexInTerm
+  acknowledged?: Acknowledged
   /** For each follower, the most that the responses which this server has received can have acknowledged. */
-  readonly responses: Map<string, IndexInTerm | undefined>
+  readonly responses: Map<string, Acknowledged | undefined>
 }
 
 export type ServerHistories = Map<string, ServerHistory>
@@ -58,8 +63,10 @@ const noteAcknowledgment = (history: ServerHistory, line: TraceLine): void => {
   else if (sent !== undefined && !restarts) return
   const index = response?.matchIndex ?? state.durableIndex ?? observedLastIndex(state)
   const term = response?.term ?? state.currentTerm
-  if (term !== undefined && index !== undefined)
-    history.acknowledged = later(restarts ? undefined : history.acknowledged, { term, index })
+  if (term === undefined || index === undefined) return
+  const past = history.acknowledged
+  const highest = Math.max(past?.highest ?? 0, index)
+  history.acknowledged = { ...later(restarts ? undefined : past, { term, index }), highest }
 }
 
 /** Adds a line to the history of its server. */

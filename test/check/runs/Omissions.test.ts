@@ -216,3 +216,35 @@ for (const name of ['check/principles/busy-follower', 'progress/braft-transfer-b
       conformance: { stop: { remedy: 'log "sent" on each line' } },
     })
   })
+
+test('a follower in a later term has not acknowledged an entry that it never had', async (t) => {
+  const state = (role: string, currentTerm: number, lastLogIndex = 0, commitIndex = 0) => ({
+    state: { role, currentTerm, lastLogIndex, commitIndex },
+  })
+  const message = (type: string, source: string, fields: object) => ({
+    message: { type, source, term: 1, ...fields },
+  })
+  const run = await checkedRunOf([
+    { format: 'raft-trace', version: 1, servers: ['a', 'b', 'c'] },
+    { server: 'a', action: 'Timeout', ...state('Candidate', 1) },
+    { server: 'b', ...message('RequestVoteRequest', 'a', {}), ...state('Follower', 1) },
+    {
+      server: 'a',
+      ...message('RequestVoteResponse', 'b', { voteGranted: true }),
+      ...state('Leader', 1),
+    },
+    {
+      server: 'b',
+      ...message('AppendEntriesRequest', 'a', { prevLogIndex: 0, entries: [] }),
+      ...state('Follower', 1),
+    },
+    { server: 'a', action: 'ClientRequest', ...state('Leader', 1, 1) },
+    { server: 'b', action: 'Timeout', ...state('Candidate', 2) },
+    {
+      server: 'a',
+      ...message('AppendEntriesResponse', 'b', { success: true }),
+      ...state('Leader', 1, 1, 1),
+    },
+  ])
+  t.deepEqual(failuresOf(run), ['HandleAppendEntriesResponse.commitIndex-higher at 8'])
+})
