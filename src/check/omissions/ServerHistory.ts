@@ -13,7 +13,7 @@ export interface IndexInTerm {
   readonly index: number
 }
 
-/** The most that a server can have acknowledged in its latest term. */
+/** The most that a server can have acknowledged of the entries from the latest term in its log. */
 export interface Acknowledged extends IndexInTerm {
   /** The highest index that it can have acknowledged in any term. */
   readonly highest: number
@@ -62,7 +62,8 @@ const noteAcknowledgment = (history: ServerHistory, line: TraceLine): void => {
   if (response !== undefined) history.loggedMatch = response.matchIndex
   else if (sent !== undefined && !restarts) return
   const index = response?.matchIndex ?? state.durableIndex ?? observedLastIndex(state)
-  const term = response?.term ?? state.currentTerm
+  // A follower with a long log from an earlier term accepts a heartbeat, but has none of the leader's own entries.
+  const term = state.lastLogTerm ?? response?.term ?? state.currentTerm
   if (term === undefined || index === undefined) return
   const past = history.acknowledged
   const highest = Math.max(past?.highest ?? 0, index)

@@ -217,34 +217,58 @@ for (const name of ['check/principles/busy-follower', 'progress/braft-transfer-b
     })
   })
 
+const HEADER = { format: 'raft-trace', version: 1, servers: ['a', 'b', 'c'] } as const
+
+/** A line that logs no sends. */
+const step = (server: string, role: string, currentTerm: number, input: object, state = {}) => ({
+  server,
+  ...input,
+  state: { role, currentTerm, lastLogIndex: 0, commitIndex: 0, ...state },
+})
+
+const from = (source: string, type: string, term: number, fields = {}) => ({
+  message: { type, source, term, ...fields },
+})
+
+const election = (leader: string, voter: string, term: number) => [
+  step(leader, 'Candidate', term, { action: 'Timeout' }),
+  step(voter, 'Follower', term, from(leader, 'RequestVoteRequest', term)),
+  step(leader, 'Leader', term, from(voter, 'RequestVoteResponse', term, { voteGranted: true })),
+]
+
+const emptyRequest = (source: string, term: number) =>
+  from(source, 'AppendEntriesRequest', term, { prevLogIndex: 0, entries: [] })
+
+const proposal = (leader: string, term: number) =>
+  step(leader, 'Leader', term, { action: 'ClientRequest' }, { lastLogIndex: 1 })
+
+const commit = (leader: string, follower: string, term: number) =>
+  step(leader, 'Leader', term, from(follower, 'AppendEntriesResponse', term, { success: true }), {
+    lastLogIndex: 1,
+    commitIndex: 1,
+  })
+
 test('a follower in a later term has not acknowledged an entry that it never had', async (t) => {
-  const state = (role: string, currentTerm: number, lastLogIndex = 0, commitIndex = 0) => ({
-    state: { role, currentTerm, lastLogIndex, commitIndex },
-  })
-  const message = (type: string, source: string, fields: object) => ({
-    message: { type, source, term: 1, ...fields },
-  })
   const run = await checkedRunOf([
-    { format: 'raft-trace', version: 1, servers: ['a', 'b', 'c'] },
-    { server: 'a', action: 'Timeout', ...state('Candidate', 1) },
-    { server: 'b', ...message('RequestVoteRequest', 'a', {}), ...state('Follower', 1) },
-    {
-      server: 'a',
-      ...message('RequestVoteResponse', 'b', { voteGranted: true }),
-      ...state('Leader', 1),
-    },
-    {
-      server: 'b',
-      ...message('AppendEntriesRequest', 'a', { prevLogIndex: 0, entries: [] }),
-      ...state('Follower', 1),
-    },
-    { server: 'a', action: 'ClientRequest', ...state('Leader', 1, 1) },
-    { server: 'b', action: 'Timeout', ...state('Candidate', 2) },
-    {
-      server: 'a',
-      ...message('AppendEntriesResponse', 'b', { success: true }),
-      ...state('Leader', 1, 1, 1),
-    },
+    HEADER,
+    ...election('a', 'b', 1),
+    step('b', 'Follower', 1, emptyRequest('a', 1)),
+    proposal('a', 1),
+    step('b', 'Candidate', 2, { action: 'Timeout' }),
+    commit('a', 'b', 1),
   ])
   t.deepEqual(failuresOf(run), ['HandleAppendEntriesResponse.commitIndex-higher at 8'])
+})
+
+test('a follower whose log ends in an earlier term has not acknowledged a new entry', async (t) => {
+  const run = await checkedRunOf([
+    HEADER,
+    ...election('a', 'b', 1),
+    proposal('a', 1),
+    ...election('b', 'c', 2),
+    step('a', 'Follower', 2, emptyRequest('b', 2), { lastLogIndex: 1, lastLogTerm: 1 }),
+    proposal('b', 2),
+    commit('b', 'a', 2),
+  ])
+  t.deepEqual(failuresOf(run), ['HandleAppendEntriesResponse.commitIndex-higher at 11'])
 })
