@@ -47,7 +47,10 @@ test('a requirement that no fault can meet names the unused feature', async (t) 
     '--require=ChangeAfterOwnCommit',
   )
   t.is(code, 3)
-  t.regex(stdout, /ChangeAfterOwnCommit\n {2}change-on-new-leader needs single-server .*\n$/)
+  t.regex(
+    stdout,
+    /ChangeAfterOwnCommit\n {2}change-on-new-leader needs single-server .*\nrun\.ndjson: safety/,
+  )
 })
 
 test('a snapshot of the initial voters does not meet SnapshotConfiguration', async (t) => {
