@@ -30,6 +30,11 @@ test('null becomes Nil, server lists become sets, and per-peer fields become fun
   )
 })
 
+test('a record omits the effects and results of commands', (t) => {
+  const applied = [{ index: 1, writes: { '': 'x' } }]
+  t.is(record({ server: 's1', applied, results: { arrived: ['x'] } }), record({ server: 's1' }))
+})
+
 test('an entry with no logged fields becomes the empty record', (t) => {
   t.is(
     record({ server: 's1', sent: [{ entries: [{}, { term: 2 }] }] }),

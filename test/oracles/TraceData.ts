@@ -102,7 +102,8 @@ const requestsOf = (observed: TraceLine): readonly (readonly [number, number, st
 }
 
 const line = (header: TraceHeader, observed: TraceLine, mentioned: readonly string[]): string => {
-  const { note: _note, server, ...logged } = observed
+  // The specification has no state machine and no clients, and a written key need not be a TLA+ identifier.
+  const { note: _note, applied: _applied, results: _results, server, ...logged } = observed
   return record([
     ['server', server],
     ['commands', commandsOf(header, observed, mentioned)],
