@@ -22,9 +22,11 @@ interface Copied {
 interface CheckedTurn {
   /** The size up to which this turn's trials get a copy. */
   readonly maxValues: number
-  /** The calls whose trials have had a copy, and those copies. */
+  readonly startMs: number
+  /** The calls whose trials have had a copy. */
   readonly calls: Call[]
-  readonly copies: Copied[]
+  /** False if a trial has modified a part that is no longer in the copy. */
+  isIntact: boolean
 }
 
 /** The stand-ins for a leader's state, which follow it from one command to the next. */
@@ -66,17 +68,28 @@ const replayOnView = (checker: CommandChecker, call: Call) => {
   return differs
 }
 
+/** Returns true if no trial has modified a copy, apart from the parts that it shares with a later one. */
+const isIntact = (checker: CommandChecker, { state, copy }: Copied, later?: Json): boolean => {
+  const { keys, values, isFrozen } = findWrite(state, copy, later)
+  checker.values = Math.max(checker.values ?? 0, values)
+  return keys === undefined && !isFrozen
+}
+
 const checkCall = (checker: CommandChecker, call: Call, backlog: number): string | undefined => {
   const turn = (checker.turn ??= {
     maxValues: Math.min(2000 + 400 * backlog, 100_000),
+    startMs: performance.now(),
     calls: [],
-    copies: [],
+    isIntact: true,
   })
   const copyOf = (state: Json): Json => {
     const { copied } = checker
-    checker.copied = { state, copy: copyState(state, turn.maxValues, copied?.state, copied?.copy) }
-    turn.copies.push(checker.copied)
-    return checker.copied.copy
+    if (copied?.state === state) return copied.copy
+    const copy = copyState(state, turn.maxValues, copied?.state, copied?.copy)
+    // The last copy does not suffice, because a command may replace the part to which an earlier one wrote.
+    if (copied !== undefined) turn.isIntact &&= isIntact(checker, copied, copy)
+    checker.copied = { state, copy }
+    return copy
   }
   const { values = 0 } = checker
   const onCopy = values > turn.maxValues ? O.none : O.tryCatch(() => replay(call, copyOf))
@@ -112,22 +125,24 @@ export const checkedApply =
     return result
   }
 
-/**
- * Returns true if no trial has modified its copy. The last copy does not suffice, because a later command of the
- * turn may have replaced the part to which an earlier one wrote.
- */
-const areIntact = (checker: CommandChecker, copies: readonly Copied[]): boolean =>
-  copies.every(({ state, copy }, k) => {
-    const { keys, values, isFrozen } = findWrite(state, copy, copies[k - 1]?.copy)
-    checker.values = Math.max(checker.values ?? 0, values)
-    return keys === undefined && !isFrozen
-  })
+/** A comparison costs little once a turn has one command for this many values. */
+const VALUES_PER_COMMAND = 30
+/** The time after which replies stop waiting for more commands. */
+const MAX_TURN_MS = 50
+
+/** Returns true if more commands should share the cost of `finishTurn`, even after a pause for I/O. */
+export const mayExtendTurn = ({ turn, values = 0 }: CommandChecker): boolean =>
+  turn !== undefined &&
+  turn.calls.length > 0 &&
+  turn.calls.length * VALUES_PER_COMMAND < values &&
+  performance.now() < turn.startMs + MAX_TURN_MS
 
 /** Throws if one of this turn's commands has written to the copy, and names its entry. */
 export const finishTurn = (checker: CommandChecker): void => {
-  const { turn } = checker
+  const { turn, copied } = checker
   checker.turn = undefined
-  if (turn === undefined || turn.calls.length === 0 || areIntact(checker, turn.copies)) return
+  if (turn === undefined || copied === undefined || turn.calls.length === 0) return
+  if (turn.isIntact && isIntact(checker, copied)) return
   checker.copied = undefined
   for (const call of turn.calls) {
     const tried = E.tryCatch(() => tryOnCopy(call), E.toError)

@@ -71,7 +71,6 @@ export const copyState = <A>(state: A, maxValues: number, old?: A, oldCopy?: A):
     copies.add(copy)
     return copy
   }
-  if (state === old) return oldCopy as A
   return isObject(state) ? (update(state, old, oldCopy) as A) : state
 }
 
@@ -79,15 +78,17 @@ export const copyState = <A>(state: A, maxValues: number, old?: A, oldCopy?: A):
  * Returns the keys that lead to a modified member of a state's copy, and the number of values that it compared.
  * `isFrozen` is true if the application has frozen a part of the copy, which then ignores writes too.
  *
- * @param compared a copy that has no modified member. The parts that it shares with this one are skipped.
+ * @param later a copy that will be compared later. The parts that it shares with this one are skipped.
  */
-export const findWrite = (state: unknown, stateCopy: unknown, compared?: unknown) => {
+export const findWrite = (state: unknown, stateCopy: unknown, later?: unknown) => {
   let [values, isFrozen] = [0, false]
   const visitArray = (part: unknown[], copy: unknown[], known?: Members): Key[] | undefined => {
     const { length } = part
     values += length
     for (let k = 0; k < length; k++) {
-      const [member, other] = [part[k], copy[k]]
+      const other = copy[k]
+      if (other === known?.[k] && isObject(other)) continue
+      const member = part[k]
       if (member === undefined) return visitObject(part as never, copy as never)
       const keys = member === other ? undefined : visit(member, other, known?.[k])
       if (keys !== undefined) return [k, ...keys]
@@ -100,11 +101,11 @@ export const findWrite = (state: unknown, stateCopy: unknown, compared?: unknown
   const visitObject = (part: Members, copy: Members, known?: Members): Key[] | undefined => {
     if (!Array.isArray(part) && Object.getPrototypeOf(copy) !== Object.prototype)
       return isPlain(part) ? ['__proto__'] : undefined
-    const others = Object.keys(copy)
+    const [others, members] = [Object.keys(copy), Object.values(copy)]
     let k = 0
     for (const key in part) {
-      if (key !== others[k++]) return [key]
-      const [member, other] = [part[key], copy[key]]
+      if (key !== others[k]) return [key]
+      const [member, other] = [part[key], members[k++]]
       const keys = member === other ? undefined : visit(member, other, known?.[key])
       if (keys !== undefined) return [key, ...keys]
     }
@@ -120,5 +121,5 @@ export const findWrite = (state: unknown, stateCopy: unknown, compared?: unknown
       ? visitArray(part, copy, members)
       : visitObject(part, copy, members)
   }
-  return { keys: visit(state, stateCopy, compared), values, isFrozen }
+  return { keys: visit(state, stateCopy, later), values, isFrozen }
 }

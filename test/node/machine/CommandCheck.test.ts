@@ -1,6 +1,6 @@
 /** A command does not succeed if its write is lost, and every correct command does. */
 import { deserialize, serialize } from 'node:v8'
-import test from 'ava'
+import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { produce } from 'immer'
 import { type Json, startNode } from '../../../src/node/Node.ts'
@@ -134,6 +134,32 @@ for (const [name, last] of Object.entries<BankUpdate>({
     t.like(results[2], { left: { _tag: 'OutcomeUnknown' } })
     await t.throwsAsync(stopped, { message: /entry 1004: state.account.balance was modified/ })
   })
+
+/** Proposes commands that take at least a millisecond each, so that the server pauses for I/O between them. */
+const proposeBacklog = async (t: ExecutionContext, faulty?: number) => {
+  const seen = new Set<number>()
+  const machine = untypedMachine(bankOf(5000), (bank, k: number) => {
+    seen.add(k)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)
+    return { state: k === faulty ? deposit(bank) : { ...bank }, response: 'ok' }
+  })
+  const { propose, stopped } = await startSoleVoter(t, machine, oldLog())
+  return { seen, stopped, results: Array.from({ length: 200 }, (_, k) => propose(k)) }
+}
+
+test('no reply to a backlog passes a lost write', async (t) => {
+  const faulty = 60
+  const { results, stopped } = await proposeBacklog(t, faulty)
+  t.true((await Promise.all(results)).slice(faulty).every(E.isLeft))
+  await t.throwsAsync(stopped, { message: /entry 1062: state.account.balance was modified/ })
+})
+
+test('the first replies do not wait for the end of a long backlog', async (t) => {
+  const { results, seen } = await proposeBacklog(t)
+  t.deepEqual(await results[0], E.right('ok'))
+  t.true(seen.size < 100)
+  t.true((await Promise.all(results)).every(E.isRight))
+})
 
 test('a write to a cached part is found in the first entries', async (t) => {
   let cached: Bank['account'] | undefined
