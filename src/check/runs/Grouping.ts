@@ -2,7 +2,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { FORMAT, type TraceLine } from '../../trace/RaftTrace.ts'
-import { createTranslations, type Translations } from './EtcdLogs.ts'
 import {
   combineIntoRun,
   isWholeRun,
@@ -30,6 +29,9 @@ type Grouped = E.Either<InputProblem, readonly NamedRun[]>
 
 /** The number of lines that are read to find out which servers write to a file. */
 const PREVIEW_LINES = 1000
+
+/** This many logs of one server each are likely one run, even if some do not mention every server. */
+const USUAL_CLUSTER = 5
 
 /** A file's preview, or the problem with its header or first event. */
 interface Previewed {
@@ -63,7 +65,7 @@ const createPreviewFilter = () => {
 const previewSource = async (
   source: TraceSource,
   needsLines: boolean,
-  translations: Translations,
+  fileCount: number,
 ): Promise<Previewed> => {
   const { file } = source
   const { skips, isFull } = createPreviewFilter()
@@ -84,9 +86,11 @@ const previewSource = async (
     }
   await close()
   const preview = previewOf(source, trace.right, lines)
-  if (isTranslated && source.peek === undefined)
-    translations.add(source, trace.right, preview.servers)
-  return { file, preview: E.right(preview) }
+  // The check of one run needs all of its translations at once anyway. Those of a suite might not fit in memory.
+  const filesInRun = preview.servers.length > 1 ? 1 : Math.max(header.servers.length, USUAL_CLUSTER)
+  const isKept = isTranslated && source.peek === undefined && fileCount <= filesInRun
+  const kept = isKept ? { ...source, decoded: trace.right } : source
+  return { file, preview: E.right({ ...preview, source: kept }) }
 }
 
 const asSeparateRuns = (files: readonly Previewed[]): readonly NamedRun[] =>
@@ -204,12 +208,20 @@ const nameOf = (group: readonly Previewed[], all: readonly Previewed[]): string 
   return paths.length === 1 || directory === '' || isShared ? paths.join(' + ') : directory
 }
 
+const namedRunOf = (group: readonly Previewed[], all: readonly Previewed[]): NamedRun => {
+  const name = nameOf(group, all)
+  return {
+    name,
+    run: pipe(
+      combine(group),
+      E.map((run) => ({ ...run, name })),
+    ),
+  }
+}
+
 const asOneRun = (files: readonly Previewed[]): Grouped => {
-  const name = nameOf(files, files)
-  return pipe(
-    combine(files),
-    E.map((run) => [{ name, run: E.right({ ...run, name }) }]),
-  )
+  const named = namedRunOf(files, files)
+  return E.as(named.run, [named])
 }
 
 /** Returns the runs in the order of their first files. A problem names the files of its run. */
@@ -218,15 +230,8 @@ const detectRuns = (files: readonly Previewed[]): Grouped => {
   if (groups.length === 1) return asOneRun(files)
   const runsOf = (group: readonly Previewed[]): readonly NamedRun[] => {
     if (group.length === 1) return asSeparateRuns(group)
-    const name = nameOf(group, files)
-    const run = pipe(
-      combine(group),
-      E.bimap(
-        (problem) => ({ file: name, ...problem }),
-        (combined) => ({ ...combined, name }),
-      ),
-    )
-    return [{ name, run }]
+    const { name, run } = namedRunOf(group, files)
+    return [{ name, run: E.isLeft(run) ? E.left({ file: name, ...run.left }) : run }]
   }
   return E.right(
     files.flatMap((file) => groups.filter(([first]) => first === file).flatMap(runsOf)),
@@ -241,16 +246,8 @@ export const groupIntoRuns = async (
   sources: readonly TraceSource[],
   { oneRun, separateRuns }: GroupingOptions,
 ): Promise<Grouped> => {
-  const translations = createTranslations()
   const isSeparate = separateRuns === true || (sources.length === 1 && !oneRun)
   const files: Previewed[] = []
-  for (const source of sources) files.push(await previewSource(source, !isSeparate, translations))
-  const withTranslations = ({ name, run }: NamedRun) => ({
-    name,
-    run: E.map(translations.addTo)(run),
-  })
-  return pipe(
-    isSeparate ? E.right(asSeparateRuns(files)) : (oneRun ? asOneRun : detectRuns)(files),
-    E.map((runs) => (runs.length === 1 ? runs.map(withTranslations) : runs)),
-  )
+  for (const source of sources) files.push(await previewSource(source, !isSeparate, sources.length))
+  return isSeparate ? E.right(asSeparateRuns(files)) : (oneRun ? asOneRun : detectRuns)(files)
 }
