@@ -3,13 +3,14 @@
  * group is checked as a separate run. Its lines keep the numbers that they have in the file.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { chunksOf } from 'fp-ts/lib/ReadonlyArray.js'
 import { isObject } from '../../trace/Codec.ts'
 import { jsonValue } from '../../trace/Json.ts'
-import type { NumberedText } from '../../trace/Lines.ts'
+import type { Lines, NumberedText } from '../../trace/Lines.ts'
 import type { NamedRun } from './Grouping.ts'
 import { mapFiles, type RunFile, type RunFiles } from './PerServerRun.ts'
 import { leadingField } from './SharedFile.ts'
-import { filterLines, type InputProblem, textsOf, type TraceSource } from './TraceSources.ts'
+import { filterLines, textsOf, type TraceSource } from './TraceSources.ts'
 
 /** The number of Raft groups is limited because the result of every run stays in memory. */
 export const MAX_GROUPS = 1_000
@@ -35,14 +36,16 @@ let collator: Intl.Collator | undefined
 const byName = (a: string, b: string): number =>
   (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b)
 
+/** The approximate memory that a line takes in addition to its text. */
+const LINE_OVERHEAD = 80
+
 /**
- * Returns the sorted names of the Raft groups in `files`, or a problem if there are too many or a
- * file is not valid text. Skips growing files, and stops reading a file if its first events have no group.
+ * Returns the memory that the lines of each Raft group take, and those that name none. Returns a problem if there are
+ * too many groups or a file is not valid text. Skips growing files, and files whose first events have no group.
  */
-const groupsIn = async (
-  files: readonly RunFile[],
-): Promise<E.Either<InputProblem, readonly string[]>> => {
-  const groups = new Set<string>()
+const measureGroups = async (files: readonly RunFile[]) => {
+  const sizes = new Map<string, number>()
+  let shared = 0
   for (const { source } of files) {
     const { file } = source
     if (source.peek !== undefined) continue
@@ -50,127 +53,95 @@ const groupsIn = async (
     for await (const batch of textsOf(source)) {
       if (E.isLeft(batch) && hasGroups) return E.left({ file, ...batch.left })
       if (E.isLeft(batch)) break
-      const found = batch.right.lines.flatMap(({ text }) => groupIn(text) ?? [])
-      for (const group of found) groups.add(group)
-      if (groups.size > MAX_GROUPS) return E.left({ file, message: TOO_MANY_GROUPS })
+      for (const { text } of batch.right.lines) {
+        const [group, size] = [groupIn(text), text.length + LINE_OVERHEAD]
+        if (group === undefined) shared += size
+        else sizes.set(group, (sizes.get(group) ?? 0) + size)
+        hasGroups ||= group !== undefined
+      }
+      if (sizes.size > MAX_GROUPS) return E.left({ file, message: TOO_MANY_GROUPS })
       count += batch.right.lines.length
-      hasGroups ||= found.length > 0
-      if (count > 1 && !hasGroups) break
+      if (count <= 1 || hasGroups) continue
+      shared = Infinity
+      break
     }
   }
-  return E.right([...groups].toSorted(byName))
+  return E.right({ sizes, shared })
 }
 
-/** The lines of one Raft group, or those without a group, such as the header. */
-interface GroupLines {
-  readonly lines: NumberedText[]
-  size: number
-}
+const BATCH_LINES = 100
 
-/** The result of one pass over a file. */
-interface SortedLines {
-  /** Has no lines for a group that the file lacks, and is undefined for a group that was left out. */
-  readonly linesOf: (group: string) => readonly NumberedText[] | undefined
-  readonly tornLine?: number | undefined
-}
-
-/** The approximate memory that a line takes in addition to its text. */
-const LINE_OVERHEAD = 80
-
-/**
- * Reads a file once, and keeps the lines of group `first` and of as many later groups as fit in
- * `maxSize`. Keeps no group if the file cannot be read.
- */
-const sortLines = async (
-  source: TraceSource,
-  first: string,
-  maxSize: number,
-): Promise<SortedLines> => {
-  const nothing: SortedLines = { linesOf: () => undefined }
-  const kept = new Map<string | undefined, GroupLines>()
-  let firstDropped: string | undefined
-  let tornLine: number | undefined
-  let size = 0
-  const isKept = (group: string): boolean =>
-    byName(group, first) >= 0 && (firstDropped === undefined || byName(group, firstDropped) < 0)
+/** Reads a file once. Returns a function that gives the lines of one of `groups`, with those that name no group. */
+const sortLines = async (source: TraceSource, groups: readonly string[]) => {
+  const kept = new Map([undefined, ...groups].map((group) => [group, [] as NumberedText[]]))
+  let end: readonly Lines<NumberedText>[] = []
   for await (const batch of textsOf(source)) {
-    if (E.isLeft(batch)) return nothing
-    tornLine ??= batch.right.tornLine
-    for (const { number, text } of batch.right.lines) {
-      const group = groupIn(text)
-      if (!kept.has(group) && group !== undefined && !isKept(group)) continue
-      const ofGroup = kept.get(group) ?? { lines: [], size: 0 }
-      kept.set(group, ofGroup)
-      // Without a copy, the line would keep its whole batch in memory, including the other groups.
-      ofGroup.lines.push({ number, text: structuredClone(text) })
-      ofGroup.size += text.length + LINE_OVERHEAD
-      size += text.length + LINE_OVERHEAD
-    }
-    while (size > maxSize) {
-      const names = [...kept.keys()].filter((group) => group !== undefined)
-      firstDropped = names.reduce((a, b) => (byName(a, b) > 0 ? a : b), first)
-      if (firstDropped === first) return nothing
-      size -= (kept.get(firstDropped) as GroupLines).size
-      kept.delete(firstDropped)
-    }
+    if (E.isLeft(batch) || batch.right.tornLine !== undefined)
+      end = [E.isLeft(batch) ? batch : E.right({ ...batch.right, lines: [] })]
+    // Without a copy, a line would keep its whole batch in memory, including the other groups.
+    for (const { number, text } of E.isRight(batch) ? batch.right.lines : [])
+      kept.get(groupIn(text))?.push({ number, text: structuredClone(text) })
   }
-  const linesOfGroup = (group: string): readonly NumberedText[] =>
-    [undefined, group]
-      .flatMap((key) => kept.get(key)?.lines ?? [])
-      .sort((a, b) => a.number - b.number)
-  return { linesOf: (group) => (isKept(group) ? linesOfGroup(group) : undefined), tornLine }
+  return (group: string): readonly Lines<NumberedText>[] => {
+    const own = [undefined, group].flatMap((key) => kept.get(key) ?? [])
+    const batches = chunksOf(BATCH_LINES)(own.sort((a, b) => a.number - b.number))
+    return [...batches.map((lines) => E.right({ lines })), ...end]
+  }
+}
+
+/** Returns a run whose files have only the lines of its Raft group, if it has one. */
+export type SelectGroup = (run: RunFiles) => RunFiles
+
+/** Returns a function that selects Raft groups. It keeps the lines of the latest pass over each file of a run. */
+export const createGroupSelector = (): SelectGroup => {
+  const passes = new Map<string, Awaited<ReturnType<typeof sortLines>>>()
+  let latest = ''
+  async function* readGroup({ files, pass = [] }: RunFiles, source: TraceSource, group: string) {
+    if (pass.length === 0)
+      return yield* filterLines(textsOf(source), ({ text }) => (groupIn(text) ?? group) === group)
+    const key = JSON.stringify([files[0].source.file, pass[0]])
+    if (key !== latest) passes.clear()
+    latest = key
+    const linesOf = passes.get(source.file) ?? (await sortLines(source, pass))
+    passes.set(source.file, linesOf)
+    yield* linesOf(group)
+  }
+  return (run) => {
+    const { group } = run
+    if (group === undefined) return run
+    return mapFiles(run, ({ decoded: _wholeFile, ...source }) => ({
+      ...source,
+      readLines: () => readGroup(run, source, group),
+    }))
+  }
 }
 
 /** The number of characters that a thread keeps for the groups that it has yet to check. */
 const MAX_KEPT_SIZE = 64 << 20
-const BATCH_LINES = 100
-
-/** Returns a run that has only the lines of one Raft group. */
-export type SelectGroup = (run: RunFiles, group: string) => RunFiles
 
 /**
- * Returns a function that selects a Raft group. So that each group does not parse the whole run, the
- * first group that reads a file also keeps the lines of the next groups. Only the latest run's lines
- * are kept, and a group that is too large to keep is streamed.
+ * Returns one run per Raft group, or the run itself if its lines name no groups. So that each group does not
+ * parse the whole run, consecutive groups share a pass. A group that is too large to keep is streamed.
  */
-export const createGroupSelector = (maxSize = MAX_KEPT_SIZE): SelectGroup => {
-  const passes = new Map<string, SortedLines & { readonly first: string }>()
-  async function* readGroup({ files }: RunFiles, source: TraceSource, group: string) {
-    for (const file of passes.keys())
-      if (files.every((each) => each.source.file !== file)) passes.delete(file)
-    let pass = passes.get(source.file)
-    if (pass === undefined || (pass.first !== group && pass.linesOf(group) === undefined)) {
-      passes.delete(source.file)
-      pass = { first: group, ...(await sortLines(source, group, maxSize / files.length)) }
-      passes.set(source.file, pass)
-    }
-    const lines = pass.linesOf(group)
-    if (lines === undefined)
-      return yield* filterLines(textsOf(source), ({ text }) => (groupIn(text) ?? group) === group)
-    for (let at = 0; at < lines.length; at += BATCH_LINES)
-      yield E.right({ lines: lines.slice(at, at + BATCH_LINES) })
-    if (pass.tornLine !== undefined) yield E.right({ lines: [], tornLine: pass.tornLine })
-  }
-  return (run, group) =>
-    mapFiles(run, ({ decoded: _wholeFile, ...source }) => ({
-      ...source,
-      readLines: () => readGroup(run, source, group),
-    }))
-}
-
-/** Returns one run per Raft group, or the run itself if its lines name no groups. */
 export const splitIntoGroups = async (
   named: NamedRun,
   selectGroup: SelectGroup,
+  maxSize = MAX_KEPT_SIZE,
 ): Promise<readonly NamedRun[]> => {
   if (E.isLeft(named.run)) return [named]
   const run = named.run.right
-  const found = await groupsIn(run.files)
-  if (E.isLeft(found)) return [{ name: run.name, run: found }]
-  const groups = found.right
-  if (groups.length === 0) return [named]
-  return groups.map((group) => {
-    const name = `${run.name}, group ${group}`
-    return { name, run: E.right({ ...selectGroup(run, group), name, group }) }
-  })
+  const measured = await measureGroups(run.files)
+  if (E.isLeft(measured)) return [{ name: run.name, run: measured }]
+  const { sizes, shared } = measured.right
+  if (sizes.size === 0) return [named]
+  let [pass, kept]: [string[], number] = [[], shared]
+  return [...sizes]
+    .sort(([a], [b]) => byName(a, b))
+    .map(([group, size]) => {
+      if (kept + size > maxSize) [pass, kept] = [[], shared]
+      kept += size
+      if (kept <= maxSize) pass.push(group)
+      const name = `${run.name}, group ${group}`
+      return { name, run: E.right(selectGroup({ ...run, name, group, pass })) }
+    })
 }

@@ -56,6 +56,8 @@ export interface RunFiles<Source = TraceSource> {
   readonly files: RNEA.ReadonlyNonEmptyArray<RunFile<Source>>
   /** The Raft group whose lines the run consists of, if the lines name groups. */
   readonly group?: string
+  /** The groups whose lines one pass over the files keeps in memory. Empty if this group is streamed. */
+  readonly pass?: readonly string[]
   readonly initialStates?: DeclaredStates
 }
 

@@ -1,7 +1,7 @@
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { checkRuns } from '../../../src/check/runs/checkRuns.ts'
-import { createGroupSelector } from '../../../src/check/runs/Groups.ts'
+import { createGroupSelector, splitIntoGroups } from '../../../src/check/runs/Groups.ts'
 import type { RunFiles } from '../../../src/check/runs/PerServerRun.ts'
 import { openSource, textSource } from '../../../src/check/runs/TraceSources.ts'
 import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
@@ -37,16 +37,21 @@ test('the number of passes over a file does not depend on the number of groups',
 for (const [maxSize, passes, title] of [
   [Infinity, 1, 'one pass reads all groups if they fit in memory'],
   [2000, 3, 'each pass reads as many groups as fit in memory'],
-  [0, 24, 'a group that does not fit in memory is streamed'],
+  [0, 12, 'a group that does not fit in memory is streamed'],
 ] as const)
   test(title, async (t) => {
     const names = namesOf(12)
     const groups = [...names.toReversed(), ...names, ...names]
     const { source, reads } = fileOf(groups)
     const run: RunFiles = { name: source.file, header, files: [{ source }] }
-    const selectGroup = createGroupSelector(maxSize)
-    for (const name of names) {
-      const opened = await openSource(selectGroup(run, name).files[0].source)
+    const whole = { name: run.name, run: E.right(run) }
+    const runs = await splitIntoGroups(whole, createGroupSelector(), maxSize)
+    const readsToSplit = reads()
+    t.is(runs.length, names.length)
+    for (const { group: name, files } of runs.flatMap((each) =>
+      E.isRight(each.run) ? [each.run.right] : [],
+    )) {
+      const opened = await openSource(files[0].source)
       const numbers: number[] = []
       for await (const batch of E.isRight(opened) ? opened.right.batches : []) {
         const { lines = [], tornLine } = E.isRight(batch) ? batch.right : {}
@@ -55,7 +60,7 @@ for (const [maxSize, passes, title] of [
       const expected = groups.flatMap((group, k) => (group === name ? [k + 2] : []))
       t.deepEqual(numbers, [...expected, groups.length + 2])
     }
-    t.is(reads(), passes)
+    t.is(reads() - readsToSplit, passes)
   })
 
 test('only the top-level field names a group', async (t) => {
