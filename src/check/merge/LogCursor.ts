@@ -45,11 +45,8 @@ export const lookAhead = async (
   const line = ahead.at(-1)
   if (line === undefined) return undefined
   const read: NumberedLine[] = []
-  let next: NumberedLine | undefined = line
-  while (ahead.length + read.length < maxLines && next !== undefined) {
-    next = await log.next()
-    if (next !== undefined) read.push(next)
-  }
+  for (let next; ahead.length + read.length < maxLines && (next = await log.next());)
+    read.push(next)
   ahead.unshift(...read.reverse())
-  return describeBlocked(checker, line, ahead.slice(0, -1).reverse(), next === undefined)
+  return describeBlocked(checker, line, ahead.slice(0, -1).reverse())
 }

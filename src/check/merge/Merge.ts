@@ -276,7 +276,7 @@ const rollBackTo = (run: MergeState, { saved, at }: ChoicePoint): void => {
   for (const { cursor, line } of lines.reverse()) {
     cursor.ahead.push({ line: line.line, number: line.number })
     cursor.checked--
-    run.heuristic.undo(line.line)
+    run.heuristic.record(line.line, -1)
   }
   for (const cursor of cursors) cursor.waiting = null
   run.checked = at

@@ -40,8 +40,8 @@ const isAppendResponse = (message: ObservedMessage = {}): boolean =>
   message.type === 'AppendEntriesResponse'
 
 export interface MergeHeuristic {
-  readonly record: (line: TraceLine) => void
-  readonly undo: (line: TraceLine) => void
+  /** Counts a line that has been checked, or with -1, one that has been undone. */
+  readonly record: (line: TraceLine, n?: 1 | -1) => void
   /**
    * Returns the line's priority. Lower ranks are tried first:
    *
@@ -66,7 +66,7 @@ export const createMergeHeuristic = (): MergeHeuristic => {
     if (sum === 0) outstanding.delete(key)
     else outstanding.set(key, sum)
   }
-  const add = (line: TraceLine, n: number): void => {
+  const record: MergeHeuristic['record'] = (line, n = 1) => {
     const receive = receiveOf(line)
     if (receive === undefined) return
     const { pair, isResponse } = receive
@@ -87,12 +87,7 @@ export const createMergeHeuristic = (): MergeHeuristic => {
     return (outstanding.get(isExact ? responseKey(pair, response) : pair) ?? 0) > 0
   }
   return {
-    record: (line) => {
-      add(line, 1)
-    },
-    undo: (line) => {
-      add(line, -1)
-    },
+    record,
     rank: (line, next) => {
       const receive = receiveOf(line)
       if (receive === undefined) return receivedBy(line)?.type?.endsWith('Response') ? 3 : 0
