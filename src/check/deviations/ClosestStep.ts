@@ -34,7 +34,6 @@ import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
 import { search } from '../state/CurrentSearch.ts'
 import { deviationNamesOf, withCauseFirst } from './DeviationNames.ts'
-import { setFallbackState } from './FallbackState.ts'
 import { losesOwnEntries, startsMatchAtSnapshot } from './KnownDesigns.ts'
 import { resynchronize } from './Resynchronize.ts'
 import { blameOneField } from './WrongMessages.ts'
@@ -291,22 +290,20 @@ export const compareWithClosest = (
   return { divergence: { ...divergence, unexplained }, closest }
 }
 
-/** Advances past an unexplained line, using the state that it logs. Returns that state as `node`. */
+/** Advances past an unexplained line, using the state that it logs. Returns the possible states as `nodes`. */
 export const acceptDeviatingLine = (
   checkerState: CheckerState,
   numbered: NumberedLine,
   closest: SearchNode,
-): AcceptedLine & { readonly node: SearchNode } => {
+): AcceptedLine & { readonly nodes: readonly SearchNode[] } => {
   const { context } = checkerState
   const { line, number } = numbered
   assumeSent(checkerState, line, closest)
-  const { node, fallbackState, sent } = resynchronize(checkerState, closest, line)
-  setFallbackState(checkerState, line, fallbackState, [node])
-  const nodes = [line.sent === undefined ? node : { ...node, sent: [] }]
+  const { nodes, sent } = resynchronize(checkerState, closest, line)
   const accepted = acceptLine(checkerState, numbered, { nodes, received: [] })
   for (const message of sent) {
     if (!context.sent.has(message)) context.sent.addDivergent(message)
     context.links?.sent(message, number)
   }
-  return { ...accepted, node }
+  return { ...accepted, nodes }
 }
