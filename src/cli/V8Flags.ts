@@ -7,6 +7,8 @@ import { setFlagsFromString } from 'node:v8'
 const V8_FLAGS = [
   // Limit inlining, or each compiled action gets its own optimized copy of much of the evaluator.
   '--max-inlined-bytecode-size-cumulative=200',
+  // A batch of lines can outlive a minor collection. V8 would then allocate all later ones in the old generation.
+  '--no-allocation-site-pretenuring',
   // Delay optimizing the WebAssembly parser. Optimization takes longer than parsing a small module,
   // and the process waits for it to finish before exiting.
   '--wasm-tiering-budget=2000000000',

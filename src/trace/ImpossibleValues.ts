@@ -33,8 +33,11 @@ export const findImpossibility = (field: string, value: unknown): Impossibility 
 }
 
 const hasImpossible = (fields: object | undefined): boolean => {
-  for (const field in fields)
-    if (findImpossibility(field, fields[field as keyof object])) return true
+  for (const field in fields) {
+    const value: unknown = fields[field as keyof object]
+    const mayBeImpossible = typeof value === 'number' ? value < 1 : typeof value === 'object'
+    if (mayBeImpossible && findImpossibility(field, value)) return true
+  }
   return false
 }
 

@@ -41,10 +41,10 @@ export interface NumberedText {
 const BYTE_ORDER_MARK = /^\ufeff/
 
 /**
- * The preferred size of a batch in bytes. The strings and objects of a small batch stay in the CPU
- * cache and die before the garbage collector has to move them.
+ * The preferred size of a batch in bytes. Each stage of a check takes a whole batch while its code is in the CPU's
+ * caches. The objects of a larger batch would live long enough for the garbage collector to move them.
  */
-const BATCH_BYTES = 1 << 15
+const BATCH_BYTES = 1 << 17
 
 /** Splits bytes that end with a newline into parts that each end with a newline. */
 function* intoBatches(bytes: Uint8Array): Generator<Uint8Array, void> {

@@ -6,11 +6,8 @@ import type { MessageType } from '../../trace/Variables.ts'
 /** Returns the value of a record's field, or undefined if the record has no such field. */
 export const field = (record: FunctionValue, name: string): Value | undefined => {
   const { items } = record.domain
-  for (let k = 0; k < items.length; k++) {
-    const key = items[k]
-    if (typeof key === 'object' && key.kind === 'String' && key.text === name)
-      return record.values[k]
-  }
+  for (let k = 0; k < items.length; k++)
+    if ((items[k] as { readonly text?: string }).text === name) return record.values[k]
   return undefined
 }
 

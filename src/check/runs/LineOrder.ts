@@ -143,7 +143,7 @@ interface OrderTrial {
 export const tryWaitingOrder = async (
   survey: Survey,
   { early, unsent, doubted, mayAssumeSends }: ReturnType<typeof goalsOf>,
-  { waitForMore, ...options }: FeedOptions,
+  { waitForMore, upTo: _upTo, ...options }: FeedOptions,
   spend: (steps?: number) => boolean,
 ): Promise<OrderTrial> => {
   if (early.size === 0 && doubted === undefined) return {}
@@ -185,9 +185,9 @@ export const tryWaitingOrder = async (
         matches,
       )) {
         if (!hasStopped && !spend()) return
-        monitor.add(file.source.file, logged)
+        monitor.add(file.source.file, [logged])
         // A search that has passed the line in doubt and then reaches a limit has still found evidence.
-        if (!search.addCompleted({ line, number }) && !(hasStopped && mayPass)) return
+        if (!search.add({ line, number }) && !(hasStopped && mayPass)) return
         await options.pause?.()
       }
       isComplete = true

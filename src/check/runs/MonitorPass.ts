@@ -37,7 +37,7 @@ export interface EarlyViolation {
 }
 
 export interface MonitorPass extends Pick<SafetyMonitor, 'pick'> {
-  readonly add: (file: string, line: NumberedLine) => void
+  readonly add: (file: string, batch: readonly NumberedLine[]) => void
   /** Returns the most serious violation so far of a rule that is not waived. */
   readonly violation: () => SafetyViolation | undefined
   /** Reports that violation if the run is long, and none has been reported yet. */
@@ -55,11 +55,10 @@ export const orderOf = ({ header, files }: RunFiles): LineOrder =>
 const monitorFor = (run: RunFiles, { logged }: Survey, isGrowing: boolean) => {
   const { header, files } = run
   const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
-  if (files.length === 1)
-    return createTolerantMonitor(header, orderOf(run), headerAt, { ...logged })
-  // Files that are still growing do not yet show every server's last steps.
-  const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !isGrowing)
-  return createTolerantMonitor({ ...header, complete }, 'per-server', headerAt, { ...logged })
+  // Per-server files that are still growing do not yet show every server's last steps.
+  const lacksSteps = isGrowing && files.length > 1
+  const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !lacksSteps)
+  return createTolerantMonitor({ ...header, complete }, orderOf(run), headerAt, { ...logged })
 }
 
 /** The number of lines after which the monitor is asked for violations. A shorter run gets only its report. */
@@ -86,13 +85,14 @@ export const createMonitorPass = (
     onViolation({ run: run.name, rule: found.rule, at: found.witness.at(-1) })
   }
   return {
-    add: (file, numbered) => {
-      const { line, number } = numbered
-      const at = { file, line: number }
-      monitor.add(line, at)
-      obstacle ??= obstacleIn(run.header, numbered)
-      if (number <= upTo) tracker.add(line, at)
-      if (++lines % VIOLATION_INTERVAL === 0) reportViolation()
+    add: (file, batch) => {
+      for (const numbered of batch) {
+        monitor.add(numbered.line, { file, line: numbered.number })
+        obstacle ??= obstacleIn(run.header, numbered)
+        if (++lines % VIOLATION_INTERVAL === 0) reportViolation()
+      }
+      for (const { line, number } of batch)
+        if (number <= upTo) tracker.add(line, { file, line: number })
     },
     pick: monitor.pick,
     violation,

@@ -15,8 +15,8 @@ export interface FileReader extends RunFile {
   readonly next: () => Promise<NumberedLine | undefined>
   /** Returns the next line without consuming it, or undefined if `fill` has to be called first. */
   readonly peek: () => TraceLine | undefined
-  /** Consumes the line that `peek` returned. Returns undefined after any problem. */
-  readonly take: () => NumberedLine | undefined
+  /** Consumes up to `limit` lines, starting with the one that `peek` returned. Returns none after any problem. */
+  readonly take: (limit: number) => readonly NumberedLine[]
   /** Reads on until a line is available. Returns false at the current end of the file. */
   readonly fill: () => Promise<boolean>
 }
@@ -42,11 +42,11 @@ async function* batchesOf({ batches }: OpenTrace): AsyncGenerator<Lines<Numbered
  * Opens the files of a run. Returns a problem if one cannot be opened, or if its header has gained a
  * server since the run was assembled.
  *
- * @param onLine is called with each valid line as it is read
+ * @param onLines is called with the valid lines as they are consumed
  */
 export const openRun = async (
   { header, files: runFiles }: RunFiles,
-  onLine: (file: string, line: NumberedLine) => void,
+  onLines: (file: string, lines: readonly NumberedLine[]) => void,
 ): Promise<E.Either<InputProblem, RunReader>> => {
   const traces: OpenTrace[] = []
   const close = async (): Promise<void> => {
@@ -92,15 +92,17 @@ export const openRun = async (
       while (position === lines.length) if (!(await readBatch())) return false
       return true
     }
-    const take = (): NumberedLine | undefined => {
-      const numbered = lines[position++] as NumberedLine
-      const message = errorIn(numbered.line, runFile.server)
-      if (message !== undefined) problem ??= { file, line: numbered.number, message }
-      if (problem !== undefined) return undefined
-      onLine(file, numbered)
-      return numbered
+    const take: FileReader['take'] = (limit) => {
+      const taken = lines.slice(position, position + limit)
+      position += taken.length
+      for (const { line, number } of taken) {
+        const message = errorIn(line, runFile.server)
+        if (message !== undefined) problem ??= { file, line: number, message }
+      }
+      if (problem === undefined) onLines(file, taken)
+      return problem === undefined ? taken : []
     }
-    const next = async () => (position < lines.length || (await fill()) ? take() : undefined)
+    const next = async () => (position < lines.length || (await fill()) ? take(1)[0] : undefined)
     return { ...runFile, next, peek: () => lines[position]?.line, take, fill }
   }
 
@@ -127,31 +129,6 @@ export const openRun = async (
 }
 
 /**
- * Reads a file to its current end, and passes each batch of lines to `consume` after the reader's
- * `onLine` has seen all of it. Two large consumers run faster this way than if they alternate on every
- * line, which evicts each one's code from the CPU's caches.
- */
-export const readInBatches = async (
-  file: FileReader,
-  consume: (line: NumberedLine) => void,
-  pause?: () => Promise<void> | undefined,
-): Promise<void> => {
-  while (await file.fill()) {
-    const batch: NumberedLine[] = []
-    while (file.peek() !== undefined) {
-      const line = file.take()
-      if (line === undefined) return
-      batch.push(line)
-    }
-    for (const line of batch) {
-      consume(line)
-      const paused = pause?.()
-      if (paused !== undefined) await paused
-    }
-  }
-}
-
-/**
  * Reads all files to their current ends.
  *
  * @param pick chooses among the next lines of the unfinished files, and returns a position
@@ -164,9 +141,9 @@ export const readInStep = async (
   for (const file of files) if (await file.fill()) open.push(file)
   const lines = open.map((file) => file.peek() as TraceLine)
   while (open.length > 0) {
-    const position = open.length === 1 ? 0 : pick(lines)
+    const [position, limit] = open.length === 1 ? [0, Infinity] : [pick(lines), 1]
     const file = open[position] as FileReader
-    if (file.take() === undefined) return
+    if (file.take(limit).length === 0) return
     if (file.peek() !== undefined || (await file.fill())) lines[position] = file.peek() as TraceLine
     else for (const list of [open, lines]) list.splice(position, 1)
   }

@@ -74,14 +74,12 @@ export interface SearchFindings {
 export interface RunSearch extends Pick<Checker, 'hold'> {
   /** Returns true once a line has failed or has stopped the search. */
   readonly hasFailed: () => boolean
-  /** Completes and checks the next line of a trace that is in causal order. Returns false if the search has ended. */
+  /** Checks the next completed line of a trace that is in causal order. Returns false if the search has ended. */
   readonly add: (line: NumberedLine) => boolean
   /** Adds the variables that a line omits as unchanged. It must be given each server's lines in order. */
   readonly complete: (line: NumberedLine) => NumberedLine
   /** Tells whether a completed line would match now, at worst with benign deviations. */
   readonly lookAhead: (line: TraceLine) => ReturnType<Checker['lookAhead']>
-  /** Like `add`, for a line that has been completed. */
-  readonly addCompleted: (line: NumberedLine) => boolean
   /** Merges and checks per-server logs. See `checkLogs`. */
   readonly merge: (
     logs: readonly ServerLog[],
@@ -186,10 +184,6 @@ export const createRunSearch = (
     details.add(checked, isFirstFailure)
     isOver ||= until?.(checked, fails) === true || tally.hasStopped()
   }
-  const addCompleted = (line: NumberedLine): boolean => {
-    if (!isOver) onLine(checker.advance(line))
-    return !isOver
-  }
   const forMerge = ({ server, next }: ServerLog): ServerLog => ({
     server,
     next: async () => {
@@ -200,13 +194,16 @@ export const createRunSearch = (
   return {
     hold: checker.hold,
     hasFailed: () => firstFailing !== undefined || tally.hasStopped(),
-    add: (line) => !isOver && line.number <= upTo && addCompleted(complete(line)),
+    add: (line) => {
+      if (isOver || line.number > upTo) return false
+      onLine(checker.advance(line))
+      return !isOver
+    },
     complete,
     lookAhead: (line) => {
       const exact = checker.lookAhead(line)
       return exact.explained ? exact : checker.lookAhead(line, 'benign')
     },
-    addCompleted,
     merge: (logs, waitForMore) =>
       checkLogs(checker, logs.map(forMerge), {
         onLine,

@@ -14,7 +14,7 @@ import {
 } from './MonitorPass.ts'
 import type { SkippedLine } from './Obstacles.ts'
 import { locate, type RunFiles } from './PerServerRun.ts'
-import { openRun, readInBatches, readInStep, type RunReader } from './RunReader.ts'
+import { openRun, readInStep, type RunReader } from './RunReader.ts'
 import {
   createRunSearch,
   type RunSearch,
@@ -66,12 +66,12 @@ export const readRun = async (
   run: RunFiles,
   { onProgress }: FeedOptions,
   consume: (reader: RunReader) => Promise<void>,
-  onLine?: MonitorPass['add'],
+  onLines?: MonitorPass['add'],
 ): Read => {
   let lineCount = 0
-  const reader = await openRun(run, (file, line) => {
-    onLine?.(file, line)
-    onProgress?.(++lineCount)
+  const reader = await openRun(run, (file, lines) => {
+    onLines?.(file, lines)
+    lines.forEach(() => onProgress?.(++lineCount))
   })
   if (E.isLeft(reader)) return reader
   await consume(reader.right).finally(reader.right.close)
@@ -92,19 +92,20 @@ const feedInOnePass: Feed = (run, options, monitor, search) => {
       server,
       next: () => (isDecided() ? Promise.resolve(undefined) : next()),
     }))
-    const [only, another] = logs
+    // Large stages run faster if each takes a batch than if they alternate, which evicts their code from the CPU's
+    // caches. The HTML report asks the monitor about each line as the search reaches it, so it must not read ahead.
+    const limit = waitForMore !== undefined || collect.includes('recent') ? 1 : Infinity
+    const [only, another] = reader.files
     if (search !== undefined && another !== undefined)
       await search.merge(logs, waitForMore && hasMore)
-    // The HTML report asks the monitor about each line as the search reaches it, so it must not read ahead.
-    else if (search !== undefined && waitForMore === undefined && !collect.includes('recent'))
-      for (const file of reader.files) await readInBatches(file, search.add, pause)
     else if (search !== undefined && only !== undefined)
       do
-        for (let line; (line = await only.next()) !== undefined;) {
-          search.add(line)
-          const paused = pause?.()
-          if (paused !== undefined) await paused
-        }
+        while (!isDecided() && reader.problem() === undefined && (await only.fill()))
+          for (const line of only.take(limit).map(search.complete)) {
+            search.add(line)
+            const paused = pause?.()
+            if (paused !== undefined) await paused
+          }
       while (await hasMore())
     // The monitor reads every line, even if the search has stopped.
     do if (!isDecided()) await readInStep(reader, monitor.pick)
@@ -134,7 +135,8 @@ const feedAsWritten: Feed = async (run, options, monitor, search) => {
 /** Reads a shared file only for the search, and only until that has ended. */
 export const feedSearchOnly: Feed = (run, { pause }, _monitor, search) =>
   readRun(run, {}, async ({ files: [file] }) => {
-    for (let line; (line = await file?.next()) && search?.add(line);) await pause?.()
+    for (let line; (line = await file?.next()) && search?.add(search.complete(line));)
+      await pause?.()
   })
 
 /** Checks `run`, which is the surveyed run with the files or the header of one reading. */

@@ -19,7 +19,7 @@ const YOUNG_BYTES = 20 << 20
 const SLACK = 0.05
 
 /** Measuring the heap for every line would slow down a long trace. */
-const CALLS_PER_MEASUREMENT = 32
+const CALLS_PER_MEASUREMENT = 64
 
 interface HeapGuard {
   /** Returns options that measure the heap while a run is checked. */
