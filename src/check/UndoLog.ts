@@ -13,7 +13,6 @@ export interface UndoLog {
   /** Sets a key of a map, or deletes the key if `value` is undefined. */
   readonly set: <K, V>(map: ReadonlyMap<K, V>, key: K, value: V | undefined) => void
   readonly add: <A>(set: ReadonlySet<A>, item: A) => void
-  readonly remove: <A>(set: ReadonlySet<A>, item: A) => void
   readonly assign: <O, K extends keyof O>(object: O, key: K, value: O[K]) => void
   /** Records how to undo a change that the caller has made by other means. */
   readonly record: (undo: () => void) => void
@@ -29,11 +28,6 @@ const write = <K, V>(map: ReadonlyMap<K, V>, key: K, value: V | undefined): void
   else (map as Map<K, V>).set(key, value)
 }
 
-const include = <A>(set: ReadonlySet<A>, item: A, isMember: boolean): void => {
-  if (isMember) (set as Set<A>).add(item)
-  else (set as Set<A>).delete(item)
-}
-
 export const createUndoLog = (): UndoLog => {
   const undos: (() => void)[] = []
   /** The marks that are held, oldest first. */
@@ -41,11 +35,6 @@ export const createUndoLog = (): UndoLog => {
   let forgotten = 0
   const record = (undo: () => void): void => {
     if (marks.size > 0) undos.push(undo)
-  }
-  const setMembership = <A>(set: ReadonlySet<A>, item: A, isMember: boolean): void => {
-    if (set.has(item) === isMember) return
-    include(set, item, isMember)
-    record(() => include(set, item, !isMember))
   }
   return {
     record,
@@ -56,8 +45,11 @@ export const createUndoLog = (): UndoLog => {
       }
       write(map, key, value)
     },
-    add: (set, item) => setMembership(set, item, true),
-    remove: (set, item) => setMembership(set, item, false),
+    add: <A>(set: ReadonlySet<A>, item: A) => {
+      if (set.has(item)) return
+      const mutable = (set as Set<A>).add(item)
+      record(() => void mutable.delete(item))
+    },
     assign: (object, key, value) => {
       const before = object[key]
       if (marks.size > 0) undos.push(() => void (object[key] = before))

@@ -41,16 +41,7 @@ test('changes are forgotten once no mark needs them', (t) => {
   t.deepEqual(undone, [])
 })
 
-const operations = [
-  'set',
-  'delete',
-  'add',
-  'remove',
-  'assign',
-  'mark',
-  'rollBack',
-  'release',
-] as const
+const operations = ['set', 'delete', 'add', 'assign', 'mark', 'rollBack', 'release'] as const
 
 test('rolling back restores the values at the mark, whichever other marks were released', (t) => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...operations), fc.nat(3)), { size: 'large' })
@@ -71,7 +62,6 @@ test('rolling back restores the values at the mark, whichever other marks were r
         set: (n: number, k: number) => undo.set(data.map, n, k),
         delete: (n: number) => undo.set(data.map, n, undefined),
         add: (n: number) => undo.add(data.set, n),
-        remove: (n: number) => undo.remove(data.set, n),
         assign: (n: number) => undo.assign(data, 'value', n),
         mark: () => held.push({ mark: undo.mark(), saved: contents() }),
         release: (n: number) => release(n, 1),

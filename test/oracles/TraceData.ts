@@ -3,7 +3,7 @@
  * TLC version in use cannot read JSON, so each line becomes a record literal of its logged fields.
  */
 import { constantsSection } from '../../src/mapping/ModelConstants.ts'
-import { observedSessionRequests } from '../../src/check/observed/Commands.ts'
+import { observedRanges, sessionRequestsIn } from '../../src/check/observed/Commands.ts'
 import { withImpliedFields } from '../../src/check/observed/ImpliedFields.ts'
 import { observedLastIndex } from '../../src/check/observed/Observation.ts'
 import { isComplete } from '../../src/check/observed/Vocabulary.ts'
@@ -94,7 +94,8 @@ const lostBefore = (header: TraceHeader, line: TraceLine): readonly Field[] => {
 const requestsOf = (observed: TraceLine): readonly (readonly [number, number, string])[] => {
   const { c, n, v } = observed.args ?? {}
   if (c !== undefined && n !== undefined && v !== undefined) return [[c, n, v]]
-  return observedSessionRequests(observed).map(({ clientId, sequenceNum, value }) => [
+  const shown = observedRanges(observed, undefined).flatMap(({ entries }) => entries)
+  return sessionRequestsIn(shown).map(({ clientId, sequenceNum, value }) => [
     clientId,
     sequenceNum,
     value,

@@ -11,7 +11,7 @@ import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { fieldOf, termAt } from '../observed/Records.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { type LineLocation, namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
   endsWith,
   LOG_FIELDS,
@@ -84,19 +84,23 @@ const decreasesOf = (checkerState: CheckerState, line: TraceLine): readonly Reas
   return differences.length === 0 ? [] : [{ _tag: 'OtherState', actions, differences }]
 }
 
+export const distinctByName = (all: Divergence['unexplained']): Divergence['unexplained'] =>
+  all.filter(({ name }, k) => all.findIndex((other) => other.name === name) === k)
+
 /**
- * Describes a deviating line, or the header if `event` is 0.
+ * Describes the latest line, or the header before any line.
  *
  * @param differences the reasons that become the line's unexplained deviations
+ * @param views the server's possible states before the line
  */
 export const divergenceAt = (
   checkerState: CheckerState,
-  { server, line, event }: Pick<Divergence, 'server' | 'line' | 'event'>,
+  { server, line }: LineLocation,
   reasons: readonly Reason[],
   differences: readonly Reason[],
+  views = viewsOf(checkerState, server),
 ): Divergence => {
-  const { context, initial } = checkerState
-  const views = event === 0 ? [] : viewsOf(checkerState, server)
+  const { context, initial, events: event } = checkerState
   const before = views.slice(0, 1).flatMap(showView)
   const atStart = new Map(
     showView(context.viewOf(initial[0] ?? [], context.vocabulary.server(server))),
@@ -112,17 +116,8 @@ export const divergenceAt = (
     reasons,
     fitting: views.length,
     asAtStart: before.filter(([name, value]) => atStart.get(name) === value).map(([name]) => name),
-    unexplained: named.filter(
-      ({ name }, k) => named.findIndex((other) => other.name === name) === k,
-    ),
+    unexplained: distinctByName(named),
   }
-}
-
-/** Records the messages of a deviating line as sent, so that they cause no further deviations. */
-const assumeSent = ({ context }: CheckerState, line: TraceLine, closest: SearchNode): void => {
-  const observed = closest.mismatches.some(({ _tag }) => _tag === 'NeverSent') && receivedBy(line)
-  const message = observed ? reconstructMessage(context, observed) : undefined
-  if (message !== undefined && !context.sent.has(message)) context.sent.addDivergent(message)
 }
 
 /** Returns true if the sender of `m` logs its sends, and the principles would have let it send `m`. */
@@ -161,7 +156,7 @@ const isPreventedSend = (line: TraceLine, reason: Reason): boolean =>
  * operators replace a server, whereas the disk of a member is something that Raft relies on.
  */
 const wipesRemovedServer = (checkerState: CheckerState, line: TraceLine): boolean => {
-  const { context, committed, states, isMerged } = checkerState
+  const { context, committed, states } = checkerState
   if (line.diskLost !== true) return false
   const { evaluate, viewOf, vocabulary } = context
   const isMember = (configuration: Value): boolean =>
@@ -190,6 +185,7 @@ const wipesRemovedServer = (checkerState: CheckerState, line: TraceLine): boolea
     lastIndex(view) <= removal &&
     (view.currentTerm <= termAt(committed, removal) ||
       view.votedFor === vocabulary.server(line.server))
+  const isMerged = context.header.order === 'per-server'
   return isStillOut || (isMerged && viewsOf(checkerState, line.server).every(hasNotTakenPart))
 }
 
@@ -252,12 +248,12 @@ export const compareWithClosest = (
   { line, number }: NumberedLine,
   mismatches: readonly Mismatch[],
 ): Comparison => {
-  const { spec, context, events } = checkerState
+  const { spec, context } = checkerState
   const [state = []] = statesOf(checkerState, line.server)
-  const closest =
-    closestStep(checkerState, line) ?? rootNode(createLineSearch(context, line, 0), state)
+  const unmatched = createLineSearch(context, line, 0)
+  const closest = closestStep(checkerState, line) ?? rootNode(unmatched, state)
   const failures = reasonsFor(spec, mismatches, line)
-  const step = stepFrom(createLineSearch(context, line, 0), closest)
+  const step = stepFrom(unmatched, closest)
   const blamed = closest.mismatches.map((mismatch) => blameOneField(spec, step, mismatch))
   const differences = closest.mismatches
     .map((mismatch, k) => blamed[k] ?? reasonOf(spec, mismatch, line))
@@ -277,7 +273,7 @@ export const compareWithClosest = (
   const isPartlySafe = closest.deviations.length > 0 || blamed.some((each) => each !== undefined)
   const divergence = divergenceAt(
     checkerState,
-    { server: line.server, line: number, event: events },
+    { server: line.server, line: number },
     isPartlySafe && differences.length > 0 ? differences : failures,
     all
       .filter((reason) => !isExcused(reason))
@@ -298,11 +294,14 @@ export const acceptDeviatingLine = (
 ): AcceptedLine & { readonly nodes: readonly SearchNode[] } => {
   const { context } = checkerState
   const { line, number } = numbered
-  assumeSent(checkerState, line, closest)
+  // The line's messages count as sent, so that they cause no further deviations.
+  const unsent = closest.mismatches.some(({ _tag }) => _tag === 'NeverSent') && receivedBy(line)
+  const received = unsent && reconstructMessage(context, unsent)
+  if (received) context.sent.addDivergent(received)
   const { nodes, sent } = resynchronize(checkerState, closest, line)
   const accepted = acceptLine(checkerState, numbered, { nodes, received: [] })
   for (const message of sent) {
-    if (!context.sent.has(message)) context.sent.addDivergent(message)
+    context.sent.addDivergent(message)
     context.links?.sent(message, number)
   }
   return { ...accepted, nodes }

@@ -2,7 +2,7 @@
  * Handles a line with a value that the specification cannot represent, such as a negative index. The
  * value is a deviation. The search treats it as unlogged, and checks the rest of the line.
  */
-import { findImpossibility, possibleLine } from '../../trace/ImpossibleValues.ts'
+import { findImpossibility } from '../../trace/ImpossibleValues.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { FieldDifference } from '../observed/Observation.ts'
 import type { Reason } from '../reasons/Divergence.ts'
@@ -19,7 +19,8 @@ const differencesIn = (fields: object = {}): readonly FieldDifference[] => {
   return differences
 }
 
-const reasonsOf = (line: TraceLine): readonly Reason[] => {
+/** Returns a reason for each part of a line that has an impossible value. */
+export const impossibleParts = (line: TraceLine): readonly Reason[] => {
   const reasons: Reason[] = []
   const inReceived = differencesIn(line.message)
   if (inReceived.length > 0)
@@ -44,16 +45,4 @@ const reasonsOf = (line: TraceLine): readonly Reason[] => {
     })
   }
   return reasons
-}
-
-interface SplitLine {
-  /** The line without its impossible values. It is the given line if there are none. */
-  readonly possible: TraceLine
-  readonly reasons: readonly Reason[]
-}
-
-/** Separates a line's impossible values from the rest of the line. */
-export const splitImpossible = (line: TraceLine): SplitLine => {
-  const reasons = reasonsOf(line)
-  return { possible: reasons.length === 0 ? line : possibleLine(line), reasons }
 }

@@ -42,11 +42,10 @@ export const safeFindingsOf = (
   if (deviations.length === 0 && uncapped.length === 0) return undefined
   const onPath = deviations.filter(isSuspicious)
   if (onPath.length === 0 && uncapped.length === 0) return { benign: deviations }
-  const at = { server: line.server, line: number, event: checkerState.events }
   const divergence =
     onPath.length > 0
       ? compareWithClosest(checkerState, numbered, mismatches).divergence
-      : divergenceAt(checkerState, at, [], [])
+      : divergenceAt(checkerState, { server: line.server, line: number }, [], [])
   const reasons = [...new Set(divergence.unexplained.map(({ reason }) => reason)), ...uncapped]
   const [node] = nodes
   const unrequested =

@@ -2,16 +2,13 @@
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 
-/** A command in a trace line, with its entry's term and index if the line determines them. */
-export interface ObservedCommand {
+/** An entry's value in a trace line, with its term and index if the line determines them. */
+export interface ObservedEntryValue {
   readonly term: number | undefined
   readonly index: number | undefined
-  /** Never null, because a null value marks a no-op entry rather than a client command. */
-  readonly value: string
+  /** A command, or null for a no-op entry. */
+  readonly value: string | null
 }
-
-/** An entry's value in a trace line: either a command, or null for a no-op entry. */
-export type ObservedEntryValue = Omit<ObservedCommand, 'value'> & { readonly value: string | null }
 
 /** Consecutive entries that a line shows, and the index before them if the line determines it. */
 interface ObservedRange {
@@ -76,15 +73,6 @@ export const observedEntryValues = (
   return observed
 }
 
-const isCommand = (observed: ObservedEntryValue): observed is ObservedCommand =>
-  observed.value !== null
-
-/** Returns the commands in a line's state and messages, excluding no-op and session entries. */
-export const observedCommands = (
-  line: TraceLine,
-  covered: number | undefined,
-): readonly ObservedCommand[] => observedEntryValues(line, covered).filter(isCommand)
-
 /** A client session request whose fields all appear in a trace line. */
 export interface ObservedSessionRequest {
   readonly clientId: number
@@ -103,14 +91,3 @@ export const sessionRequestsIn = (
   )
   return [...new Map(observed.map((request) => [JSON.stringify(request), request])).values()]
 }
-
-/** Returns the distinct, fully logged session requests in a line's log and sent messages. */
-export const observedSessionRequests = ({
-  state,
-  sent,
-}: TraceLine): readonly ObservedSessionRequest[] =>
-  sessionRequestsIn([
-    ...(state?.log ?? []),
-    ...(state?.logTail?.entries ?? []),
-    ...(sent ?? []).flatMap((message) => message.entries ?? []),
-  ])

@@ -5,7 +5,6 @@ import {
   entriesAt,
   observedRanges,
   type ObservedSessionRequest,
-  observedSessionRequests,
   sessionRequestsIn,
   unindexedEntries,
 } from '../observed/Commands.ts'
@@ -110,7 +109,7 @@ const possibleSessionRequests = (
     (lastIndexAfter(search, node) ?? 0) - lastIndex(search.context.viewOf(node.start, node.server))
   const shown = isLargeBatch(search, size)
     ? inBatch()
-    : observedSessionRequests(search.commandSource)
+    : sessionRequestsIn(ranges.flatMap(({ entries }) => entries))
   return shown.filter(
     ({ clientId, sequenceNum, value }) =>
       (c ?? clientId) === clientId && (n ?? sequenceNum) === sequenceNum && (v ?? value) === value,

@@ -3,18 +3,14 @@
  * round, so for a leader that has begun none, its heartbeats stand for the round. The timing of a lease is
  * never checked here, but the safety monitor detects the stale reads that result from wrong timing.
  */
-import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { showsRounds } from '../observed/LoggingProfile.ts'
 import { textOf } from '../observed/Records.ts'
 import type { CheckContext, LineSearch } from './CheckContext.ts'
 import { isLeader } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
-import { mayOmitMessage, receivedBy } from './Received.ts'
+import { replicationPeers } from './Received.ts'
 import { attempt } from './Take.ts'
-
-/** The types of the messages that can renew a lease. A message without a logged type can too. */
-const RENEWING: readonly unknown[] = ['AppendEntriesResponse', 'InstallSnapshotResponse', undefined]
 
 /**
  * Returns the servers that may have responded to the leader of `term` since it last logged LeaseLapsed,
@@ -23,13 +19,7 @@ const RENEWING: readonly unknown[] = ['AppendEntriesResponse', 'InstallSnapshotR
 const renewersAfter = (context: CheckContext, line: TraceLine, term: number) => {
   if (namesOf(line).includes('LeaseLapsed')) return []
   const known = context.leaseRenewers.get(line.server)
-  const received: ObservedMessage | undefined =
-    receivedBy(line) ?? (mayOmitMessage(context, line) ? {} : undefined)
-  if (known === undefined || received === undefined) return known
-  const { type, source, voteGranted } = received
-  if (!RENEWING.includes(type) || voteGranted !== undefined || (received.term ?? term) !== term)
-    return known
-  return source === undefined ? undefined : [...new Set([...known, source])]
+  return known && [...new Set([...known, ...replicationPeers(context, line, 'Response', term)])]
 }
 
 export const trackLease = (context: CheckContext, line: TraceLine, term: number): void => {

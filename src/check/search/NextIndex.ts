@@ -212,24 +212,17 @@ export const beforeSnapshot = (
   return [lowered]
 }
 
-/** Returns the node with the logged nextIndex values, as far as unlogged requests explain them. */
-export const afterUnloggedRequests = (search: LineSearch, start: SearchNode): SearchNode => {
+/** Returns the node with the logged nextIndex values, as far as unlogged requests or deviations explain them. */
+export const withObservedNextIndex = (
+  search: LineSearch,
+  start: SearchNode,
+  by: 'requests' | 'deviations',
+): SearchNode => {
   const logged = search.line.state?.nextIndex
   if (logged === undefined || !canMoveNextIndex(search, start)) return start
-  const { server } = search.context.vocabulary
-  return Object.entries(logged).reduce(
-    (node, [j, N]) => advanceTo(search, node, server(j), N),
-    start,
-  )
-}
-
-/** Returns the node with the logged nextIndex values, as far as its leader may choose them. */
-export const withObservedNextIndex = (search: LineSearch, start: SearchNode): SearchNode => {
-  const logged = search.line.state?.nextIndex
-  if (logged === undefined || !canMoveNextIndex(search, start)) return start
-  const { server } = search.context.vocabulary
-  return Object.entries(logged).reduce(
-    (node, [j, N]) => moveNextIndex(search, node, server(j), N)[0] ?? node,
-    start,
-  )
+  return Object.entries(logged).reduce((node, [id, N]) => {
+    const j = search.context.vocabulary.server(id)
+    if (by === 'requests') return advanceTo(search, node, j, N)
+    return moveNextIndex(search, node, j, N)[0] ?? node
+  }, start)
 }

@@ -6,21 +6,17 @@ import type { ServerVariable } from '../../mapping/Projection.ts'
 const mix = (hash: number, value: Value): number =>
   (Math.imul(hash, 31) + (value as FunctionValue).hash) | 0
 
-export interface StateSet {
-  /** Adds a state. Returns false if an equal state is already in the set. */
-  readonly add: (state: State) => boolean
-}
+/** Adds a state. Returns false if an equal state is already in the set. */
+export type AddState = (state: State) => boolean
 
-export const createStateSet = (): StateSet => {
+export const createStateSet = (): AddState => {
   const byHash = new Map<number, State>()
-  return {
-    add: (state) => {
-      let key = state.reduce(mix, 0)
-      for (let known = byHash.get(key); known !== undefined; known = byHash.get(++key))
-        if (sameState(known, state)) return false
-      byHash.set(key, state)
-      return true
-    },
+  return (state) => {
+    let key = state.reduce(mix, 0)
+    for (let known = byHash.get(key); known !== undefined; known = byHash.get(++key))
+      if (sameState(known, state)) return false
+    byHash.set(key, state)
+    return true
   }
 }
 

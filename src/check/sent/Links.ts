@@ -8,6 +8,7 @@ import type { Value } from '../../tla/Tla.ts'
 import type { LineLocation } from '../../trace/RaftTrace.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { MayPredateTrace } from './InFlight.ts'
+import { copied } from './Rows.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
 /** Evidence that a message can no longer be delivered on an ordered link. */
@@ -58,12 +59,6 @@ interface Link {
 
 const initialCapacity = 16
 
-const grown = (pairs: Int32Array): Int32Array => {
-  const copy = new Int32Array(Math.ceil(pairs.length / 8) * 10)
-  copy.set(pairs)
-  return copy
-}
-
 const messageAt = ({ pairs }: Link, at: number): number => pairs[2 * at] as number
 const lineAt = ({ pairs }: Link, at: number): number => pairs[2 * at + 1] as number
 
@@ -74,11 +69,16 @@ const firstDeliverable = (link: Link, numbers: readonly number[]): number => {
   return -1
 }
 
-/** Searches from the newest send, because the link keeps its old sends until a delivery is certain. */
-const isDeliverable = (link: Link, numbers: readonly number[]): boolean => {
-  for (let at = link.size - 1; at >= link.next; at--)
-    if (numbers.includes(messageAt(link, at)) && !link.arrived.includes(at)) return true
-  return false
+/** Returns the position of the newest send from `first` on that has one of the numbers and is not skipped, or -1. */
+const lastSend = (
+  link: Link,
+  numbers: readonly number[],
+  first = 0,
+  skipped: readonly number[] = [],
+): number => {
+  for (let at = link.size - 1; at >= first; at--)
+    if (numbers.includes(messageAt(link, at)) && !skipped.includes(at)) return at
+  return -1
 }
 
 const hasDeliverableUpTo = (link: Link, highest: number): boolean => {
@@ -94,12 +94,6 @@ const deliver = (undo: UndoLog, link: Link, at: number, line: number): void => {
   undo.assign(link, 'arrived', sameLine ? [...link.arrived, at] : [at])
   undo.assign(link, 'next', next)
   undo.assign(link, 'last', { sentAt, receivedAt: line })
-}
-
-const lastSend = (link: Link, numbers: readonly number[]): number | undefined => {
-  for (let at = link.size - 1; at >= 0; at--)
-    if (numbers.includes(messageAt(link, at))) return lineAt(link, at)
-  return undefined
 }
 
 /**
@@ -136,7 +130,8 @@ export const createLinks = (
   return {
     sent: (message, line, isWildcard = false) => {
       const link = linkOf(message)
-      if (2 * link.size === link.pairs.length) link.pairs = grown(link.pairs)
+      if (2 * link.size === link.pairs.length)
+        link.pairs = copied(link.pairs, 2 * Math.ceil(1.25 * link.size))
       link.pairs.set([numbersOf(message).at(isWildcard ? -1 : 0) as number, line], 2 * link.size)
       undo.assign(link, 'size', link.size + 1)
     },
@@ -146,12 +141,13 @@ export const createLinks = (
       if (link.last === undefined || hasUnloggedSends(fieldOf(message, 'source'), link))
         return undefined
       const numbers = numbersOf(message)
-      if (isDeliverable(link, numbers)) return undefined
-      const line = lastSend(link, numbers)
+      // The search starts at the newest send, because the link keeps its old ones until a delivery is certain.
+      if (lastSend(link, numbers, link.next, link.arrived) >= 0) return undefined
+      const at = lastSend(link, numbers)
       const source = textOf(fieldOf(message, 'source')) ?? ''
       const dest = textOf(fieldOf(message, 'dest')) ?? ''
       return {
-        ...(line === undefined ? {} : { sentAt: { server: source, line } }),
+        ...(at >= 0 && { sentAt: { server: source, line: lineAt(link, at) } }),
         by: {
           sentAt: { server: source, line: link.last.sentAt },
           receivedAt: { server: dest, line: link.last.receivedAt },

@@ -32,7 +32,7 @@ export interface Rows {
   readonly bytes: () => number
 }
 
-const copied = (from: Int32Array, length: number): Int32Array<ArrayBuffer> => {
+export const copied = (from: Int32Array, length: number): Int32Array<ArrayBuffer> => {
   const copy = new Int32Array(length)
   copy.set(from)
   return copy

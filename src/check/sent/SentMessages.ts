@@ -46,9 +46,7 @@ export interface SentMessages {
    * @param orLater If true, also includes the requests with any higher prevLogIndex in `log`.
    */
   readonly addPossible: (heartbeat: FunctionValue, log: SequenceValue, orLater: boolean) => void
-  /**
-   * Records, verbatim, a message that a divergent line shows but the specification would not send.
-   */
+  /** Records, verbatim, a message that a divergent line shows, unless it has been sent already. */
   readonly addDivergent: (message: FunctionValue) => void
   readonly isDivergent: (message: FunctionValue) => boolean
   readonly has: (message: FunctionValue) => boolean
@@ -349,6 +347,7 @@ export const createSentMessages = (
       rows.add(encode(message))
     },
     addDivergent: (message) => {
+      if (has(message)) return
       undo.add(verbatim, message)
       if (!isSnapshot(message)) undo.add(divergent, message)
     },

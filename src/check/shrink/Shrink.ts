@@ -8,12 +8,8 @@ import type { Checker } from '../Checker.ts'
 import { createTally } from '../ConformanceResult.ts'
 import { headerFrom } from './Cut.ts'
 
-export interface ShrinkLimits {
-  /** The maximum number of lines to check, summed over all attempts. */
-  readonly checked: number
-}
-
-export const shrinkLimits: ShrinkLimits = { checked: 200_000 }
+/** The maximum number of lines to check, summed over all attempts. */
+export const MAX_CHECKED_LINES = 200_000
 
 /** A trace whose last line deviates. */
 interface DeviatingTrace {
@@ -68,16 +64,16 @@ export const shrink = (
   newChecker: (header: TraceHeader) => Checker,
   trace: DeviatingTrace,
   { name, strict = false }: { readonly name: string; readonly strict?: boolean },
-  limits: ShrinkLimits = shrinkLimits,
+  limit = MAX_CHECKED_LINES,
 ): ShrinkResult | undefined => {
-  let left = limits.checked
+  let left = limit
   const stillDeviates = ({ header, lines }: DeviatingTrace): boolean => {
     const checker = newChecker(header)
     const tally = createTally(header, strict)
     for (const [k, line] of lines.entries()) {
       if (left-- <= 0) return false
       tally.add(checker.advance({ line, number: k + 2 }))
-      const failure = tally.firstFailure()
+      const [failure] = tally.failures()
       if (failure !== undefined)
         return failure.name === name && failure.first.line === lines.length + 1
       if (tally.hasStopped()) return false

@@ -29,10 +29,9 @@ export const updateAmbiguousTerms = (
   const term = leading[0]?.view.currentTerm
   if (longest === undefined || term === undefined) return
   // Logs that are prefixes of the longest log do not conflict with it.
-  if (others.some((log) => commonLength(longest, log) < log.length)) {
-    undo.add(ambiguousTerms, term)
-    undo.add(guessedTerms, term)
-  } else undo.remove(ambiguousTerms, term)
+  const conflicts = others.some((log) => commonLength(longest, log) < log.length)
+  undo.set(ambiguousTerms, term, conflicts || undefined)
+  if (conflicts) undo.add(guessedTerms, term)
 }
 
 /**

@@ -7,7 +7,7 @@ import { raftSpecification } from '../../check/raftSpecification.ts'
 import type { CheckedRun } from '../../check/runs/checkRun.ts'
 import { limitsOf, MAX_PREFIX_LINES, type RunSearchOptions } from '../../check/runs/SearchRun.ts'
 import { createTolerantMonitor } from '../../check/runs/TolerantMonitor.ts'
-import { shrink, shrinkLimits, type ShrinkResult } from '../../check/shrink/Shrink.ts'
+import { MAX_CHECKED_LINES, shrink, type ShrinkResult } from '../../check/shrink/Shrink.ts'
 import { searchHeaderOf } from '../../check/state/PendingReads.ts'
 import type { WrittenTrace } from '../../report/Check.ts'
 import { count } from '../../report/Format.ts'
@@ -15,14 +15,6 @@ import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/Write.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-
-/** Returns a problem if there are several runs. Call it before checking starts. */
-export const validateCauseRuns = (runs: number): Problem | undefined =>
-  runs > 1
-    ? {
-        message: `--cause supports only one run, but ${runs} were given; check each run separately`,
-      }
-    : undefined
 
 /** Returns the header for one file. The order of a merge says nothing about the real order of steps. */
 const singleFileHeader = ({ run, header: resolved }: CheckedRun): TraceHeader => {
@@ -81,7 +73,7 @@ export const writeCauseFile = async (
   if (E.isLeft(sink)) return sink
   await sink.right.write(`${headerText(header)}\n`)
   for (const line of lines) await sink.right.write(`${lineText(line)}\n`)
-  const caveat = `, which may not be minimal (minimization stopped after ${count(shrinkLimits.checked)} lines)`
+  const caveat = `, which may not be minimal (minimization stopped after ${count(MAX_CHECKED_LINES)} lines)`
   const note = `to reproduce the deviation${limitReached ? caveat : ''}`
   return E.as(await sink.right.commit(), { file, events: lines.length, note })
 }

@@ -26,6 +26,19 @@ test('writes stay pending after a deviating line', async (t) => {
   t.is((await unexplained(['AsynchronousStorage'], lines)).length, 1)
 })
 
+test('writes stay pending after a deviating line that omits durableIndex', async (t) => {
+  const state = { role: 'Leader', log: [{ term: 1, value: 'x' }] }
+  const lines = [
+    { server: 's1', action: 'Timeout' },
+    ...['s2', 's3'].map((server) => ({ server, action: 'HandleRequestVoteRequest' })),
+    vote('s2', 1, {}),
+    vote('s3', 1, { role: 'Leader' }),
+    { server: 's1', action: 'ClientRequest', state: { ...state, votedFor: null } },
+    { server: 's1', action: 'CompleteWrite', state },
+  ]
+  t.is((await unexplained(['AsynchronousStorage'], lines)).length, 1)
+})
+
 test('a candidate that deviates into a new election keeps none of its votes', async (t) => {
   const campaign = (currentTerm: number) => ({
     server: 's1',

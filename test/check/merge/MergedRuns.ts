@@ -58,7 +58,7 @@ export const merged = async (
     strict,
     accept: trace.header.accept ?? [],
   })
-  return { ...tally.result(), divergence: tally.firstFailure()?.divergence, lines }
+  return { ...tally.result(), divergence: tally.failures()[0]?.divergence, lines }
 }
 
 /** Returns the trace without logged states and without the given fields of received messages. */

@@ -35,9 +35,7 @@ test('a shrunk trace deviates at its last line for the same reason as the origin
     const target = targetOf(finding)
     const newChecker = (of: TraceHeader) => createChecker(machineFor(of), of)
     const upTo = trace.lines.slice(0, finding.checked?.event)
-    const small = shrink(newChecker, { header: trace.header, lines: upTo }, target, {
-      checked: 20_000,
-    })
+    const small = shrink(newChecker, { header: trace.header, lines: upTo }, target, 20_000)
     if (small === undefined) return t.fail(`seed ${String(trace.seed)}`)
     const { lines, limitReached } = small
     const again = check({ header: trace.header, lines })
@@ -59,7 +57,7 @@ test('shrinking returns a deviating trace even if it reaches its limit', async (
     { server: 's1', action: 'BecomeLeader' },
   ]
   const target = targetOf(firstFinding(newChecker(header), lines))
-  t.deepEqual(shrink(newChecker, { header, lines }, target, { checked: 1 }), {
+  t.deepEqual(shrink(newChecker, { header, lines }, target, 1), {
     header,
     lines,
     limitReached: true,

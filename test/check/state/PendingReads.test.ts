@@ -294,3 +294,11 @@ test('an unconfirmed read fails even if the files can be merged in too many ways
   const { explanation } = await checkPerServer(READ_INDEX, lines)
   t.regex(explanation, /^s1\.ndjson:\d+: conformance: deviates \(unexplained: ServeRead\.unconf/)
 })
+
+test('an unconfirmed read is reported with the state before its line', async (t) => {
+  const appends: TraceLine = { ...atOnce(), action: 'ClientRequest', args: { v: 'new' } }
+  const { conformance } = await checkedRunOf([HEADER, ...ANNOUNCED, appends])
+  const { name, divergence } = conformance?.deviations.at(-1) ?? {}
+  t.is(name, 'ServeRead.unconfirmed')
+  t.notRegex(new Map(divergence?.before).get('log') ?? 'new', /new/)
+})

@@ -2,25 +2,20 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Scalars.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
-import type { State } from '../../tla/Tla.ts'
+import { possibleFields } from '../../trace/ImpossibleValues.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { typeOf } from '../observed/Records.ts'
 import { lastIncluded } from '../observed/ServerView.ts'
-import { takeNamedAction } from './Inputs.ts'
-import { chain, commitEachIndex } from './Moves.ts'
+import { takeNamedAction } from '../search/Inputs.ts'
+import { chain, commitEachIndex } from '../search/Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
-import type { SearchNode } from './Path.ts'
-import { candidateMessages, handlerOf } from './Received.ts'
-import {
-  createLineSearch,
-  observable,
-  rootNode,
-  type LineSearch,
-  type CheckContext,
-} from './CheckContext.ts'
-import { attempt, receive } from './Take.ts'
-import { closure, contactVariants } from './InternalActions.ts'
+import type { SearchNode } from '../search/Path.ts'
+import { candidateMessages, handlerOf } from '../search/Received.ts'
+import { createLineSearch, observable, rootNode, type LineSearch } from '../search/CheckContext.ts'
+import { attempt, receive } from '../search/Take.ts'
+import { closure, contactVariants } from '../search/InternalActions.ts'
+import { type CheckerState, statesOf } from './CheckerState.ts'
 
 /** Whether an input is enabled in all, some or none of a server's possible states. */
 export type Enabledness = 'always' | 'sometimes' | 'never'
@@ -131,16 +126,19 @@ const revealingFields: Partial<Record<ActionName, readonly (keyof ObservedState)
 /**
  * Returns whether an input is enabled in all, some or none of a server's possible states, after
  * any internal actions that are consistent with the reported state. Returns 'sometimes' rather than
- * a definite result if the search exhausts `limit`.
+ * a definite result if the search reaches its limit.
  */
 export const enabledness = (
-  context: CheckContext,
-  states: readonly State[],
-  input: ProposedInput,
+  checkerState: CheckerState,
+  proposed: ProposedInput,
   inputContext: InputContext,
-  limit: number,
 ): Enabledness => {
-  const search = createLineSearch(context, input, limit)
+  const { context, limits } = checkerState
+  const input = {
+    ...proposed,
+    ...(proposed.message && { message: possibleFields(proposed.message) }),
+  }
+  const search = createLineSearch(context, input, limits.perLine)
   const [m] =
     input.message === undefined
       ? []
@@ -152,7 +150,7 @@ export const enabledness = (
       name !== 'ServeRead' &&
       fields.every((each) => inputContext.reportedState[each] === undefined),
   )
-  const nodes = states
+  const nodes = statesOf(checkerState, input.server)
     .map((state) => rootNode(search, state))
     .flatMap((root) => (hidesActions ? closure(search, root) : [root]))
     .filter((node) => matchesState(observable(context, node), inputContext.reportedState))
@@ -175,14 +173,12 @@ const takeInternal = (
  * the action would have changed.
  */
 export const pendingInternalActions = (
-  context: CheckContext,
-  states: readonly State[],
+  checkerState: CheckerState,
   server: ServerId,
   { reportedState, automaticActions }: InputContext,
-  limit: number,
 ): readonly ActionName[] => {
-  const search = createLineSearch(context, { server }, limit)
-  const nodes = states.map((state) => rootNode(search, state))
+  const search = createLineSearch(checkerState.context, { server }, checkerState.limits.perLine)
+  const nodes = statesOf(checkerState, server).map((state) => rootNode(search, state))
   return [...automaticActions]
     .filter((name) =>
       revealingFields[name]?.some((variable) => reportedState[variable] !== undefined),
