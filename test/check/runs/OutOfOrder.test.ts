@@ -244,6 +244,37 @@ test('an early quorum in a trace of states is inconclusive, and fails in a decla
     }
 })
 
+test('a later acknowledgment of more entries excuses a commit only if other commits stop short too', async (t) => {
+  /** Leader a appends two entries and commits through `index`. Follower b receives both at once. */
+  const batch = (last: number, index: number, isLate: boolean): readonly TraceLine[] => {
+    const own = (action: 'ClientRequest' | 'HandleAppendEntriesResponse', commitIndex: number) =>
+      ({ server: 'a', action, state: state('Leader', last, commitIndex) }) as const
+    const response = own('HandleAppendEntriesResponse', index)
+    const receive = {
+      server: 'b',
+      action: 'HandleAppendEntriesRequest',
+      state: state('Follower', last, last - 2),
+    } as const
+    const acknowledged = isLate ? [response, receive] : [receive, response]
+    return [
+      own('ClientRequest', last - 2),
+      ...acknowledged,
+      own('HandleAppendEntriesResponse', last),
+    ]
+  }
+  const verdictWith = async (...lines: readonly TraceLine[]) => {
+    const election = REMOVALS.message(REMOVALS.sent(RUN)).slice(1, 4)
+    const header = { ...HEADER, options: [], complete: ['steps'] }
+    return (await checkedRunOf([header, ...election, ...lines])).verdict
+  }
+  t.is(await verdictWith(...batch(2, 1, false), ...batch(4, 3, false)), 'passed')
+  t.is(await verdictWith(...batch(2, 2, false), ...batch(4, 4, true)), 'inconclusive')
+  t.is(await verdictWith(...batch(2, 1, false), ...batch(4, 3, true)), 'inconclusive')
+  const shortLater = [...batch(2, 2, false), ...batch(4, 3, true), ...batch(6, 5, false)]
+  t.is(await verdictWith(...shortLater), 'inconclusive')
+  t.is(await verdictWith(...batch(2, 2, false), ...batch(4, 3, true)), 'failed')
+})
+
 test('a trace of states fails if no later line supplies the quorum', async (t) => {
   const trace = declaring(STATES, { options: [], complete: ['steps'] })
   t.deepEqual(findingsOf(await checkedRunOf(trace.toSpliced(8, 1))).violations, [
