@@ -106,10 +106,10 @@ const waitOf = (blocked: BlockedServer, sender: BlockedServer): BlockedReceive =
  * @param blocked The blocked servers. Must not be empty.
  */
 export const assignBlame = (checker: Checker, blocked: readonly BlockedServer[]): Blame => {
-  const senderOf = ({ line }: BlockedServer) =>
-    blocked.find(({ server }) => server === line.line.message?.source) as BlockedServer
-  // Its sender is unknown, or has no lines left.
-  const orphan = blocked.find((one) => !blocked.includes(senderOf(one)))
+  // A line waits only for its own server if its sender is unknown or has no lines left.
+  const senderOf = (one: BlockedServer): BlockedServer =>
+    blocked.find(({ server }) => server === one.line.line.message?.source) ?? one
+  const orphan = blocked.find((one) => senderOf(one) === one)
   if (orphan !== undefined) return { server: orphan.server, cycle: [] }
   const path: BlockedServer[] = []
   let at = blocked[0] as BlockedServer

@@ -194,6 +194,17 @@ test('requests that their senders can send only later are reported as a cycle', 
   t.regex(namesIn(await merged({ header, lines })).join(), /received-before-sent/)
 })
 
+test('a response that a server never sent to itself is not a cycle', async (t) => {
+  const response = {
+    type: 'RequestVoteResponse',
+    source: 's1',
+    term: 1,
+    voteGranted: false,
+  } as const
+  const lines = [timeout('s1'), receives('s1', response)]
+  t.deepEqual(namesIn(await merged({ header, lines })), ['RequestVoteResponse.never-sent'])
+})
+
 test('a restart whose search reaches the limit waits for the other servers', async (t) => {
   // An etcd leader was killed after it had persisted a commitIndex, but before it logged the step.
   const directory = 'test/check/merge/lost-acknowledgment'
