@@ -159,7 +159,6 @@ export const tryWaitingOrder = async (
       !mayAwaitWrite(survey.run.header, checked.line) &&
       (mayAssumeSends || shown.follow(checked, 'implied')))
   let misplaced: LineLocation | undefined
-  const shortCommits = new Set<number>()
   let [mayPass, hasPassed, hasStopped, isComplete] = [doubted !== undefined, false, false, false]
   /** Takes each line in the new order, and returns true once the trial can find no more evidence. */
   const until = (checked: CheckedLine, fails: boolean): boolean => {
@@ -189,13 +188,9 @@ export const tryWaitingOrder = async (
         monitor.add(file.source.file, [logged])
         // A search that has passed the line in doubt and then reaches a limit has still found evidence.
         if (!search.add({ line, number }) && !(hasStopped && mayPass)) return
-        if (search.hasCommittedShort()) shortCommits.add(number)
         await options.pause?.()
       }
       isComplete = true
-      // The order must be the only excuse. If a leader commits entry 17 and serves an unconfirmed read, a later
-      // acknowledgment of entry 18 is no evidence, unless the run has other commits that stop short.
-      mayPass &&= shortCommits.size !== 1 || !shortCommits.has(doubted ?? 0)
     })
   // In a growing file, the send may not have been written yet.
   await waitForMore?.()

@@ -80,8 +80,6 @@ export interface RunSearch extends Pick<Checker, 'hold'> {
   readonly complete: (line: NumberedLine) => NumberedLine
   /** Tells whether a completed line would match now, at worst with benign deviations. */
   readonly lookAhead: (line: TraceLine) => ReturnType<Checker['lookAhead']>
-  /** Returns true if the latest line commits entries as a leader, but fewer than it could. */
-  readonly hasCommittedShort: () => boolean
   /** Merges and checks per-server logs. See `checkLogs`. */
   readonly merge: (
     logs: readonly ServerLog[],
@@ -175,7 +173,6 @@ export const createRunSearch = (
   const complete = ({ line, number }: NumberedLine) => ({ line: completeLine(line), number })
   let firstFailing: SearchFindings['firstFailing']
   let isOver = false
-  let latest: CheckedLine | undefined
   const onLine = (checked: CheckedLine): void => {
     const known = tally.failures().length
     const fails = tally.add(checked)
@@ -199,19 +196,13 @@ export const createRunSearch = (
     hasFailed: () => firstFailing !== undefined || tally.hasStopped(),
     add: (line) => {
       if (isOver || line.number > upTo) return false
-      onLine((latest = checker.advance(line)))
+      onLine(checker.advance(line))
       return !isOver
     },
     complete,
     lookAhead: (line) => {
       const exact = checker.lookAhead(line)
       return exact.explained ? exact : checker.lookAhead(line, 'benign')
-    },
-    hasCommittedShort: () => {
-      if (!latest?.actions.includes('AdvanceCommitIndex')) return false
-      const { server, state: reportedState = {} } = latest.line
-      const automaticActions = new Set(['AdvanceCommitIndex'] as const)
-      return checker.pendingActions(server, { reportedState, automaticActions }).length > 0
     },
     merge: (logs, waitForMore) =>
       checkLogs(checker, logs.map(forMerge), {

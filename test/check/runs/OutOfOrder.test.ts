@@ -244,7 +244,7 @@ test('an early quorum in a trace of states is inconclusive, and fails in a decla
     }
 })
 
-test('a later acknowledgment of more entries excuses a commit only if other commits stop short too', async (t) => {
+test('a leader that commits a batch one entry at a time does not fail if its follower logs late', async (t) => {
   /** Leader a appends two entries and commits through `index`. Follower b receives both at once. */
   const batch = (last: number, index: number, isLate: boolean): readonly TraceLine[] => {
     const own = (action: 'ClientRequest' | 'HandleAppendEntriesResponse', commitIndex: number) =>
@@ -269,10 +269,7 @@ test('a later acknowledgment of more entries excuses a commit only if other comm
   }
   t.is(await verdictWith(...batch(2, 1, false), ...batch(4, 3, false)), 'passed')
   t.is(await verdictWith(...batch(2, 2, false), ...batch(4, 4, true)), 'inconclusive')
-  t.is(await verdictWith(...batch(2, 1, false), ...batch(4, 3, true)), 'inconclusive')
-  const shortLater = [...batch(2, 2, false), ...batch(4, 3, true), ...batch(6, 5, false)]
-  t.is(await verdictWith(...shortLater), 'inconclusive')
-  t.is(await verdictWith(...batch(2, 2, false), ...batch(4, 3, true)), 'failed')
+  t.is(await verdictWith(...batch(2, 2, false), ...batch(4, 3, true)), 'inconclusive')
 })
 
 test('a trace of states fails if no later line supplies the quorum', async (t) => {
