@@ -117,11 +117,13 @@ export const assignBlame = (checker: Checker, blocked: readonly BlockedServer[])
   const cycle = path.slice(path.indexOf(at))
   const waits = cycle.map((one) => waitOf(one, senderOf(one)))
   const unsent = cycle.filter((_, k) => waits[k]?.sentAt === undefined)
-  const stuck = unsent.filter((one) => !isExplainedLater(checker, one, senderOf(one)))
+  const isStuck = (one: BlockedServer): boolean => !isExplainedLater(checker, one, senderOf(one))
+  const stuck = unsent.filter(isStuck)
   const suspects = (stuck.length > 0 ? stuck : unsent).filter(({ reasons }) => reasons.length === 0)
   const [culprit] =
     [
-      cycle.filter(({ wasSent }) => wasSent),
+      // Without matchIndex, an earlier acknowledgment looks like the one that a leader still waits for.
+      cycle.filter((one) => one.wasSent && isStuck(one)),
       suspects.filter((one) => !receivesRequest(one) && !mayRespond(senderOf(one), one)),
       // A server that receives a malformed request may never send the response that its peer waits for.
       stuck.length === 1 ? suspects : suspects.filter(receivesRequest),

@@ -184,6 +184,23 @@ for (const [sender, lines] of Object.entries(MALFORMED))
       t.deepEqual(namesIn(await merged({ header: { ...header, servers }, lines })), expected)
   })
 
+test('a leader is not blamed for an acknowledgment that looks like an earlier one', async (t) => {
+  const response = { type: 'AppendEntriesResponse', term: 1, success: true } as const
+  const round = (request: ObservedMessage, commitIndex: number, change = {}) => [
+    { server: 's1', action: 'AppendEntries', sent: [{ ...request, dest: 's3' }] } as const,
+    { ...receives('s3', { ...request, ...change }), sent: [{ ...response, dest: 's1' }] },
+    { ...receives('s1', { ...response, source: 's3' }), state: { commitIndex }, sent: [] },
+  ]
+  const append = { ...heartbeat, entries: [{ term: 1, value: 'x' }] }
+  const lines: readonly TraceLine[] = [
+    ...election,
+    ...round(heartbeat, 0),
+    { server: 's1', action: 'ClientRequest', args: { v: 'x' }, sent: [] },
+    ...round(append, 1, { leaderCommit: 1 }),
+  ]
+  t.like(await merged({ header, lines }), { divergence: { server: 's3' } })
+})
+
 test('requests that their senders can send only later are reported as a cycle', async (t) => {
   const lines = [
     ...election.slice(0, 2),
