@@ -34,6 +34,7 @@ import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
 import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
 import { search } from '../state/CurrentSearch.ts'
 import { deviationNamesOf, withCauseFirst } from './DeviationNames.ts'
+import { setFallbackState } from './FallbackState.ts'
 import { losesOwnEntries, startsMatchAtSnapshot } from './KnownDesigns.ts'
 import { resynchronize } from './Resynchronize.ts'
 import { blameOneField } from './WrongMessages.ts'
@@ -286,23 +287,25 @@ export const compareWithClosest = (
   return { divergence: { ...divergence, unexplained }, closest }
 }
 
-/** Advances past an unexplained line, using the state that it logs. Returns the possible states as `nodes`. */
+/** Advances past an unexplained line, using the state that it logs. Returns that state as `node`. */
 export const acceptDeviatingLine = (
   checkerState: CheckerState,
   numbered: NumberedLine,
   closest: SearchNode,
-): AcceptedLine & { readonly nodes: readonly SearchNode[] } => {
+): AcceptedLine & { readonly node: SearchNode } => {
   const { context } = checkerState
   const { line, number } = numbered
   // The line's messages count as sent, so that they cause no further deviations.
   const unsent = closest.mismatches.some(({ _tag }) => _tag === 'NeverSent') && receivedBy(line)
   const received = unsent && reconstructMessage(context, unsent)
   if (received) context.sent.addDivergent(received)
-  const { nodes, sent } = resynchronize(checkerState, closest, line)
+  const { node, fallbackState, sent } = resynchronize(checkerState, closest, line)
+  setFallbackState(checkerState, line, fallbackState, [node])
+  const nodes = [line.sent === undefined ? node : { ...node, sent: [] }]
   const accepted = acceptLine(checkerState, numbered, { nodes, received: [] })
   for (const message of sent) {
     context.sent.addDivergent(message)
     context.links?.sent(message, number)
   }
-  return { ...accepted, nodes }
+  return { ...accepted, node }
 }

@@ -12,15 +12,17 @@ const searchOnce = (
   line: TraceLine,
   strategy: Strategy,
 ): LineSearchResult => {
-  const { context, limits, interruptedSteps } = checkerState
+  const { context, limits, interruptedSteps, fallbackStates } = checkerState
   const states = statesOf(checkerState, line.server)
   const options = { limit: limits.perLine, strategy }
   // The closest step starts from the possible states, because the report compares the line with them.
   const isSafe = strategy.mayDeviate && !strategy.mayMismatch
   const mayHaveLostLines = !strategy.mayMismatch && mayFollowLostLines(checkerState, line)
   if (endsInterruptedStep(line)) {
+    const fallback = isSafe ? fallbackStates.get(line.server) : undefined
+    const starts = fallback === undefined ? states : [...states, fallback]
     const previous = interruptedSteps.get(line.server)
-    const found = searchInterruptedStep(context, states, line, options, previous)
+    const found = searchInterruptedStep(context, starts, line, options, previous)
     if (found.nodes.length > 0 || !(mayHaveLostLines || strategy.mayMismatch)) return found
   }
   if (mayHaveLostLines) return searchLostLines(context, states, line, options)
