@@ -62,6 +62,7 @@ const measureGroups = async (files: readonly RunFile[]) => {
       if (sizes.size > MAX_GROUPS) return E.left({ file, message: TOO_MANY_GROUPS })
       count += batch.right.lines.length
       if (count <= 1 || hasGroups) continue
+      // Every group needs this file, and its size is unknown, so all groups must be streamed.
       shared = Infinity
       break
     }
