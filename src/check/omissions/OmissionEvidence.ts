@@ -136,6 +136,14 @@ export const commitsOwnEntry = ({
       termOfEntry(view, state?.commitIndex ?? 0) === view.currentTerm,
   )
 
+/**
+ * Returns true if the search may have lost the state in which a response acknowledges the most. It drops that state
+ * at a step that would be a benign deviation there, such as a request for acknowledged entries or a response to a
+ * completed write. In a run without a sign of either, a leader that commits with a minority is the likelier cause.
+ */
+export const mayLoseState = ({ benign, takes }: OmissionEvidence): boolean =>
+  benign.length > 0 || takes('CompleteWrite')
+
 /** Returns true if the responses that a leader has received can have acknowledged the entry that it commits. */
 export const mayHaveQuorum = (evidence: OmissionEvidence): boolean => {
   const { line, histories, initialVoters, takes } = evidence

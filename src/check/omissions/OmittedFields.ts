@@ -11,6 +11,7 @@ import {
   keepsLog,
   mayAcknowledgeCommit,
   mayHaveQuorum,
+  mayLoseState,
   maySyncInParts,
   messageOmits,
   type OmissionEvidence,
@@ -116,12 +117,13 @@ const ENTRIES: readonly Omission[] = [
 
 const MATCH_INDEX: readonly Omission[] = [
   {
-    // The search can lose the state in which a response acknowledges the most. For example, it drops that
-    // state at a request that would be a benign deviation there, and an ordinary step in another state.
     causes: WRONG_LEADER_COMMIT,
     when: (e) =>
       omitsAcknowledgments(e) ||
-      (e.neverLogs('message.matchIndex') && commitsOwnEntry(e) && mayHaveQuorum(e)),
+      (e.neverLogs('message.matchIndex') &&
+        mayLoseState(e) &&
+        commitsOwnEntry(e) &&
+        mayHaveQuorum(e)),
   },
   {
     // In a merge, a follower's line that needs a benign deviation waits, so its leader may match an earlier response.

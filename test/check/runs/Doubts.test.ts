@@ -86,6 +86,12 @@ test('an omitted matchIndex excuses only a commit that the responses can have ac
   t.is((await checkedRunOf(trace.toSpliced(145, 1))).verdict, 'failed')
 })
 
+test('an omitted matchIndex does not excuse a commit in a run without benign deviations', async (t) => {
+  // The leader sends s3 both entries again at line 32, so the response of s3 at line 28 acknowledged neither.
+  const result = await checkTrace(caseNamed('minority-without-match-index'))
+  t.like(result, { verdict: 'failed', line: 38 })
+})
+
 test('a follower that outgrows its leader fails even without lastLogTerm', async (t) => {
   const text = caseNamed('duplicate-entry').replaceAll(/,"lastLogTerm":\d/g, '')
   t.like(await checkTrace(text), { verdict: 'failed', line: 8 })
