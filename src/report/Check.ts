@@ -167,6 +167,7 @@ export const notesByKind = ({
   assumedUnchanged = [],
   secondRunAt,
   reorderedAt,
+  loneLine,
   tornLines,
   skipped,
   impossibleAt,
@@ -188,6 +189,11 @@ export const notesByKind = ({
       ? []
       : [
           `Line ${reorderedAt.line} depends on a later line of another server, so the file was checked as one file per server.`,
+        ],
+    loneLine === undefined
+      ? []
+      : [
+          `Line ${loneLine} would match after later lines of other servers, but no other line seems to be misplaced. If your servers can log out of order, declare "order":"per-server".`,
         ],
     before === 0
       ? []

@@ -5,7 +5,7 @@
  * A failure alone is no evidence. A leader that commits too early looks correct once its follower's later
  * acknowledgment is moved up. The order is *disproved* only if a line receives a message that no earlier line can
  * have sent, and matches after a later line that shows the send. It is *in doubt* if the lines leave it open, and
- * the search passes in another order.
+ * the search passes in another order, unless the rest of the file speaks for its own order (`isLone`).
  */
 import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
@@ -107,6 +107,20 @@ export const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }
     mayAssumeSends: survey.run.header.order === undefined && unsafe.length === 0,
   }
 }
+
+/** A buffered logger nearly always misplaces one of this many first lines, or more than one line. */
+const ORDERED_LINES = 50
+
+/**
+ * Returns true if a single line deviates, in a file that has long kept its order. Another order then passes by
+ * chance: a leader that serves an unconfirmed read looks correct once its follower's next step is moved up. That
+ * chance is enough to doubt a violation, which the lines must prove.
+ */
+export const isLone = (suspects: readonly Suspect[], { safety, searched }: Examination): boolean =>
+  suspects.length === 1 &&
+  suspects.every(({ line }) => line > ORDERED_LINES) &&
+  searched?.conformance.stop === undefined &&
+  !safety.violations.some(reliesOnOrder)
 
 /** Returns a function that completes each line of a file for `inWaitingOrder`. It keeps the line as it was logged. */
 const waitingLinesOf = (

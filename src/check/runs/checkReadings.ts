@@ -15,7 +15,7 @@ import {
   type FeedOptions,
   feedSearchOnly,
 } from './examine.ts'
-import { createSuspectTest, goalsOf, type Suspect, tryWaitingOrder } from './LineOrder.ts'
+import { createSuspectTest, goalsOf, isLone, type Suspect, tryWaitingOrder } from './LineOrder.ts'
 import { reliesOnOrder } from './MonitorPass.ts'
 import { mapFiles } from './PerServerRun.ts'
 import type { OptionReading, Reading } from './Readings.ts'
@@ -36,6 +36,8 @@ export interface ReadingResults {
   readonly misplaced?: LineLocation | undefined
   /** The results in an order that avoids the failure, although nothing shows that the file's order is wrong. */
   readonly reordered?: Examination
+  /** The only failing line, if such an order is no evidence. */
+  readonly loneLine?: number | undefined
   /** An option that the header lacks, and with which the first failing line would not fail. */
   readonly undeclaredOption?: OptionName
 }
@@ -108,8 +110,13 @@ const checkWaiting = async (
   const replaced = { ...outcome, examined: reordered, isCutShort: false }
   const failing = reordered.searched?.firstFailing
   // Whether a line is misplaced or premature does not matter to the analysis of leadership.
+  if (failing === undefined && options.collect?.includes('leadership')) return E.right(replaced)
   if (failing === undefined)
-    return E.right(options.collect?.includes('leadership') ? replaced : { ...outcome, reordered })
+    return E.right(
+      isLone(outcome.suspects, outcome.asWritten)
+        ? { ...outcome, loneLine: goals.doubted }
+        : { ...outcome, reordered },
+    )
   // A line that fails in both orders is the better finding, and so is a violation that holds in every order.
   // Any other failure may come from the reordering, which is then no evidence.
   const isCertain =

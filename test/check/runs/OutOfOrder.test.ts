@@ -1,5 +1,6 @@
 /** Tests that a shared file whose lines are out of order has the result of per-server files. */
 import test from 'ava'
+import { range } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkedRunOf, failuresOf, findingsOf } from '../TestTraces.ts'
@@ -270,6 +271,31 @@ test('a leader that commits a batch one entry at a time does not fail if its fol
   t.is(await verdictWith(...batch(2, 1, false), ...batch(4, 3, false)), 'passed')
   t.is(await verdictWith(...batch(2, 2, false), ...batch(4, 4, true)), 'inconclusive')
   t.is(await verdictWith(...batch(2, 2, false), ...batch(4, 3, true)), 'inconclusive')
+})
+
+/** A correct trace of states. Its leader appends an entry on line 5, and on every third line after that. */
+const LONG = declaring(
+  REMOVALS.sent(REMOVALS.message([...RUN, ...range(3, 20).flatMap(replicate)])),
+  { options: [] },
+)
+
+/** Returns `LONG` through the line after `number`, with those two lines exchanged. */
+const endingInSwap = (number: number) => swapped(LONG, number).slice(0, number + 1)
+
+test('a single deviation after line 50 fails, and the report names the order last', async (t) => {
+  const [header, ...lines] = endingInSwap(53)
+  const { verdict, explanation } = await checkTrace(textOf([{ ...header }, ...lines]))
+  t.is(verdict, 'failed')
+  t.regex(
+    explanation,
+    /^trace:53: conformance: deviates[^]*Line 53 would match .* declare "order":"per-server"/,
+  )
+  t.is((await checkedRunOf([{ ...header, order: 'per-server' }, ...lines])).verdict, 'passed')
+})
+
+test('an earlier deviation, a second one or a violation is doubted in a long trace too', async (t) => {
+  for (const trace of [endingInSwap(50), swapped(LONG, 53), endingInSwap(54)])
+    t.is((await checkedRunOf(trace)).verdict, 'inconclusive')
 })
 
 test('a trace of states fails if no later line supplies the quorum', async (t) => {
