@@ -11,6 +11,7 @@ import { mayBeSeparateHeartbeat } from '../observed/ImpliedFields.ts'
 import { LOG_FIELDS, observedLastIndex } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
+import { NEXT_INDEX_MOVED } from '../principles/Deviations.ts'
 import { receivedBy } from '../search/Received.ts'
 import type { Acknowledged, IndexInTerm, ServerHistory } from './ServerHistory.ts'
 
@@ -36,6 +37,8 @@ export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
   readonly isMerged: boolean
   /** The run's benign deviations. */
   readonly benign: readonly Symptom[]
+  /** The names of the deviations before the line. */
+  readonly earlier: readonly string[]
 }
 
 /** Returns a test of whether the line logs a received message of the given type, and neither end logs its field. */
@@ -138,11 +141,11 @@ export const commitsOwnEntry = ({
 
 /**
  * Returns true if the search may have lost the state in which a response acknowledges the most. It drops that state
- * at a step that would be a benign deviation there, such as a request for acknowledged entries or a response to a
- * completed write. In a run without a sign of either, a leader that commits with a minority is the likelier cause.
+ * at a step that would be a benign deviation there: a request for acknowledged entries, or a response to a completed
+ * write. A leader that has always kept to Raft's nextIndex shows with each request what it has counted.
  */
-export const mayLoseState = ({ benign, takes }: OmissionEvidence): boolean =>
-  benign.length > 0 || takes('CompleteWrite')
+export const mayLoseState = ({ earlier, takes }: OmissionEvidence): boolean =>
+  earlier.includes(NEXT_INDEX_MOVED) || takes('CompleteWrite')
 
 /** Returns true if the responses that a leader has received can have acknowledged the entry that it commits. */
 export const mayHaveQuorum = (evidence: OmissionEvidence): boolean => {

@@ -147,6 +147,7 @@ export const createOmissionReview = (
     const recurs = deviations.some(
       ({ name, lines }) => lines > 1 && failures.some((each) => each.name === name),
     )
+    const names = deviations.map(({ name }) => name)
     return doubtAbout(first, {
       ...first,
       line: wholeStepOf(first),
@@ -163,6 +164,7 @@ export const createOmissionReview = (
       mayLackResponse: isMerged && !complete.includes('received') && !recurs,
       isMerged,
       benign: deviations.filter(({ kind }) => kind === 'benign').map(symptomNamed),
+      earlier: names.slice(0, names.indexOf(failures[0]?.name ?? '')),
     })
   }
   return { add, doubt }

@@ -86,10 +86,17 @@ test('an omitted matchIndex excuses only a commit that the responses can have ac
   t.is((await checkedRunOf(trace.toSpliced(145, 1))).verdict, 'failed')
 })
 
-test('an omitted matchIndex does not excuse a commit in a run without benign deviations', async (t) => {
+test('an omitted matchIndex excuses a commit only if nextIndex has moved freely before it', async (t) => {
   // The leader sends s3 both entries again at line 32, so the response of s3 at line 28 acknowledged neither.
-  const result = await checkTrace(caseNamed('minority-without-match-index'))
-  t.like(result, { verdict: 'failed', line: 38 })
+  const trace = readLines(fileOf('minority-without-match-index'))
+  const request = { type: 'AppendEntriesRequest', dest: 's2', prevLogIndex: 2, entries: [] }
+  const pipelined = { server: 's1', action: 'AppendEntries', sent: [request] }
+  t.is((await checkedRunOf(trace)).verdict, 'failed')
+  t.is((await checkedRunOf([...trace, pipelined])).verdict, 'failed')
+  t.is(
+    (await checkedRunOf([...trace.slice(0, 32), pipelined, ...trace.slice(32)])).verdict,
+    'inconclusive',
+  )
 })
 
 test('a follower that outgrows its leader fails even without lastLogTerm', async (t) => {
