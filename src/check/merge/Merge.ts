@@ -333,9 +333,10 @@ const doubtAbout = ({ limits, forgotten, choices, ended }: MergeState, last: Che
   if (!forgotten && choices.length === 0) return undefined
   return {
     reason: forgotten
-      ? `reached the limit of ${limits.lines} lines of backtracking to identify received messages`
-      : `reached the limit of ${limits.retries} backtracking attempts to identify received messages`,
-    remedy: 'log every field of each message, or write a single trace file for all servers',
+      ? `the merge reached the limit of ${limits.lines} lines of backtracking to identify received messages`
+      : `the merge reached the limit of ${limits.retries} backtracking attempts to identify received messages`,
+    remedy:
+      'log every field of each message, or write the lines of all servers to one file, in order',
   }
 }
 

@@ -135,12 +135,18 @@ test('reaching a backtracking limit in strict mode is inconclusive instead of a 
   const limited = await merged(ambiguous, { strict: true, limits: { ...mergeLimits, retries: 0 } })
   t.like(limited, {
     conformance: 'inconclusive',
-    stop: { reason: 'reached the limit of 0 backtracking attempts to identify received messages' },
+    stop: {
+      reason:
+        'the merge reached the limit of 0 backtracking attempts to identify received messages',
+    },
   })
   t.deepEqual(limited.deviations, [])
   t.like(await merged(ambiguous, { strict: true, limits: { ...mergeLimits, lines: 0 } }), {
     conformance: 'inconclusive',
-    stop: { reason: 'reached the limit of 0 lines of backtracking to identify received messages' },
+    stop: {
+      reason:
+        'the merge reached the limit of 0 lines of backtracking to identify received messages',
+    },
   })
 })
 
