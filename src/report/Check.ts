@@ -90,6 +90,7 @@ export const sectionsOf = (
       isUnsafe: violation !== undefined,
       loggingMistake: checked.loggingMistake,
       undeclaredOption: isEtcdLog(checked.header) ? undefined : checked.undeclaredOption,
+      mayBeMisplaced: checked.mayBeMisplaced,
       locate: (at) => locate(checked.run, at),
     })
   // A failing deviation gives the next step for both sections.
@@ -167,7 +168,6 @@ export const notesByKind = ({
   assumedUnchanged = [],
   secondRunAt,
   reorderedAt,
-  loneLine,
   tornLines,
   skipped,
   impossibleAt,
@@ -189,11 +189,6 @@ export const notesByKind = ({
       ? []
       : [
           `Line ${reorderedAt.line} depends on a later line of another server, so the file was checked as one file per server.`,
-        ],
-    loneLine === undefined
-      ? []
-      : [
-          `Line ${loneLine} would match after later lines of other servers, but no other line seems to be misplaced. If your servers can log out of order, declare "order":"per-server".`,
         ],
     before === 0
       ? []

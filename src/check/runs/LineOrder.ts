@@ -25,7 +25,7 @@ import type { Survey } from './Survey.ts'
 import { forScanning } from './TraceSources.ts'
 
 /** A line that fails in the order of the file, and may be misplaced. */
-export interface Suspect extends LineLocation {
+export interface Suspect extends LineLocation, Pick<CheckedLine, 'event'> {
   /** True if no earlier line can have sent its message. */
   readonly isUnsent: boolean
   /** True if the order is disproved once the line matches. */
@@ -47,7 +47,7 @@ export const createSuspectTest = (survey: Survey) => {
   const { header } = survey.run
   const exceedsSends = createMessageBalance()
   return (
-    { line, number, divergence, stop, suspected }: CheckedLine,
+    { line, number, event, divergence, stop, suspected }: CheckedLine,
     fails: boolean,
   ): Suspect | undefined => {
     // A duplicate also exceeds the count, so the count cannot disprove an order that the header declares.
@@ -62,7 +62,7 @@ export const createSuspectTest = (survey: Survey) => {
       isSurplus || isUnsent || survey.groupedLines > 0 || header.order === 'per-server'
     const isOpen = stop === undefined && leavesOrderOpen(survey, line)
     return isEarly || isOpen
-      ? { server: line.server, line: number, isUnsent, isEarly, isOpen }
+      ? { server: line.server, line: number, event, isUnsent, isEarly, isOpen }
       : undefined
   }
 }
@@ -108,8 +108,8 @@ export const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }
   }
 }
 
-/** A buffered logger nearly always misplaces one of this many first lines, or more than one line. */
-const ORDERED_LINES = 50
+/** A buffered logger nearly always misplaces one of this many first events, or more than one. */
+const ORDERED_EVENTS = 50
 
 /**
  * Returns true if a single line deviates, in a file that has long kept its order. Another order then passes by
@@ -118,7 +118,7 @@ const ORDERED_LINES = 50
  */
 export const isLone = (suspects: readonly Suspect[], { safety, searched }: Examination): boolean =>
   suspects.length === 1 &&
-  suspects.every(({ line }) => line > ORDERED_LINES) &&
+  suspects.every(({ event }) => event > ORDERED_EVENTS) &&
   searched?.conformance.stop === undefined &&
   !safety.violations.some(reliesOnOrder)
 

@@ -36,8 +36,8 @@ export interface ReadingResults {
   readonly misplaced?: LineLocation | undefined
   /** The results in an order that avoids the failure, although nothing shows that the file's order is wrong. */
   readonly reordered?: Examination
-  /** The only failing line, if such an order is no evidence. */
-  readonly loneLine?: number | undefined
+  /** Set if there is such an order, but it is no evidence. */
+  readonly mayBeMisplaced?: true
   /** An option that the header lacks, and with which the first failing line would not fail. */
   readonly undeclaredOption?: OptionName
 }
@@ -112,11 +112,9 @@ const checkWaiting = async (
   // Whether a line is misplaced or premature does not matter to the analysis of leadership.
   if (failing === undefined && options.collect?.includes('leadership')) return E.right(replaced)
   if (failing === undefined)
-    return E.right(
-      isLone(outcome.suspects, outcome.asWritten)
-        ? { ...outcome, loneLine: goals.doubted }
-        : { ...outcome, reordered },
-    )
+    return isLone(outcome.suspects, outcome.asWritten)
+      ? E.right({ ...outcome, mayBeMisplaced: true })
+      : E.right({ ...outcome, reordered })
   // A line that fails in both orders is the better finding, and so is a violation that holds in every order.
   // Any other failure may come from the reordering, which is then no evidence.
   const isCertain =

@@ -282,13 +282,13 @@ const LONG = declaring(
 /** Returns `LONG` through the line after `number`, with those two lines exchanged. */
 const endingInSwap = (number: number) => swapped(LONG, number).slice(0, number + 1)
 
-test('a single deviation after line 50 fails, and the report names the order last', async (t) => {
+test('a single deviation after 50 events fails, and the report names the order after the bug', async (t) => {
   const [header, ...lines] = endingInSwap(53)
   const { verdict, explanation } = await checkTrace(textOf([{ ...header }, ...lines]))
   t.is(verdict, 'failed')
   t.regex(
     explanation,
-    /^trace:53: conformance: deviates[^]*Line 53 would match .* declare "order":"per-server"/,
+    /^trace:53: conformance: deviates[^]*misplaced.* Declare "order":"per-server".*\n {2}Next: fix the server or the header\./,
   )
   t.is((await checkedRunOf([{ ...header, order: 'per-server' }, ...lines])).verdict, 'passed')
 })
@@ -296,6 +296,11 @@ test('a single deviation after line 50 fails, and the report names the order las
 test('an earlier deviation, a second one or a violation is doubted in a long trace too', async (t) => {
   for (const trace of [endingInSwap(50), swapped(LONG, 53), endingInSwap(54)])
     t.is((await checkedRunOf(trace)).verdict, 'inconclusive')
+})
+
+test('blank lines do not count toward those 50 events', async (t) => {
+  const text = textOf(endingInSwap(5)).replace('\n', '\n'.repeat(60))
+  t.is((await checkTrace(text)).verdict, 'inconclusive')
 })
 
 test('a trace of states fails if no later line supplies the quorum', async (t) => {
