@@ -5,7 +5,7 @@
  * A failure alone is no evidence. A leader that commits too early looks correct once its follower's later
  * acknowledgment is moved up. The order is *disproved* only if a line receives a message that no earlier line can
  * have sent, and matches after a later line that shows the send. It is *in doubt* if the lines leave it open, and
- * the search passes in another order, unless the rest of the file speaks for its own order (`isLone`).
+ * the search passes in another order, unless only one line deviates, far into the file (`isLone`).
  */
 import deepEqual from 'deep-eql'
 import * as E from 'fp-ts/lib/Either.js'
@@ -108,13 +108,13 @@ export const goalsOf = (survey: Survey, suspects: readonly Suspect[], { safety }
   }
 }
 
-/** A buffered logger nearly always misplaces one of this many first events, or more than one. */
+/** A buffered logger nearly always shows within this many events, or else on several lines. */
 const ORDERED_EVENTS = 50
 
 /**
  * Returns true if a single line deviates, in a file that has long kept its order. Another order then passes by
- * chance: a leader that serves an unconfirmed read looks correct once its follower's next step is moved up. That
- * chance is enough to doubt a violation, which the lines must prove.
+ * chance: a leader that serves an unconfirmed read looks correct once its follower's next step is moved up.
+ * Returns false if a violation relies on the order, because a violation is reported only if the lines prove it.
  */
 export const isLone = (suspects: readonly Suspect[], { safety, searched }: Examination): boolean =>
   suspects.length === 1 &&

@@ -36,7 +36,7 @@ export interface ReadingResults {
   readonly misplaced?: LineLocation | undefined
   /** The results in an order that avoids the failure, although nothing shows that the file's order is wrong. */
   readonly reordered?: Examination
-  /** Set if there is such an order, but it is no evidence. */
+  /** Set instead of `reordered` if the only failing line may match in that order by chance. */
   readonly mayBeMisplaced?: true
   /** An option that the header lacks, and with which the first failing line would not fail. */
   readonly undeclaredOption?: OptionName
