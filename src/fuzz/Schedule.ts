@@ -5,7 +5,7 @@ import type { ActionName } from '../raft/Actions.ts'
 import { membersOf } from '../raft/Configuration.ts'
 import type { Index, ServerId } from '../raft/Scalars.ts'
 import type { Options } from '../raft/Constants.ts'
-import type { WaitingRequest } from '../safety/WaitingRequests.ts'
+import type { WaitingRequest } from '../progress/WaitingRequests.ts'
 import type {
   AdapterCapability,
   AdapterEnvelope,

@@ -7,7 +7,7 @@
  */
 import type { Index, ServerId, Term } from '../raft/Scalars.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
-import { createWaitingRequests } from '../safety/WaitingRequests.ts'
+import { createWaitingRequests } from './WaitingRequests.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { type LeaderTerm, quorumTestOf, responseOn, type RunTraits } from './LeaderTerm.ts'
 import { LAG_REQUESTS, STALL_EXCHANGES, type UnansweredRequest } from './ProgressResult.ts'

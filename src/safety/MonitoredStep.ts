@@ -176,6 +176,11 @@ const receivedMessage = (
   return knownMessageOf(m, m.type ?? handled[0], m.dest ?? server)
 }
 
+/** Returns true for a line that names no input, and only tells what clients asked or were told. */
+export const onlyConcernsClients = (line: TraceLine): boolean =>
+  (line.results ?? line.reads ?? line.applied) !== undefined &&
+  (line.action ?? line.actions ?? line.message ?? line.state) === undefined
+
 /** Returns true if a crash interrupted the step, and the Restart is on the server's next line. */
 export const endsInCrash = (line: TraceLine): boolean =>
   line.interrupted === true && !namesOf(line).includes('Restart')

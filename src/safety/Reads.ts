@@ -6,12 +6,17 @@
  * can confirm that a read is fresh as ReadIndex does: its leader has applied all committed entries,
  * and a quorum still follows it.
  */
-import { onlyConcernsClients } from './Agenda.ts'
 import { valueFor, withValue } from './ByServer.ts'
 import { assuming, check, count, relyOn, recordGap } from './Findings.ts'
 import { logOf, termAt } from './LeaderLogs.ts'
 import type { LeaderProgress } from './LeaderProgress.ts'
-import { isStaleRequest, mayHandle, type MonitoredStep, type ServedValue } from './MonitoredStep.ts'
+import {
+  isStaleRequest,
+  mayHandle,
+  type MonitoredStep,
+  onlyConcernsClients,
+  type ServedValue,
+} from './MonitoredStep.ts'
 import {
   type IndexFact,
   type LogPrefix,

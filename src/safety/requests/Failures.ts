@@ -1,12 +1,11 @@
 /** The rule that a command whose client was given a definite failure is never committed. */
-import { hashOfText } from '../trace/Digest.ts'
-import { onlyConcernsClients } from './Agenda.ts'
+import { hashOfText } from '../../trace/Digest.ts'
 import type { CommandCopies } from './Commands.ts'
 import { fateOf, type WatchEnding } from './Fates.ts'
-import { check, locationOf, recordGap, type TraceLocation } from './Findings.ts'
-import type { CoverageGap } from './Gaps.ts'
-import type { EntryFact } from './LeaderLogs.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
+import { check, locationOf, recordGap, type TraceLocation } from '../Findings.ts'
+import type { CoverageGap } from '../Gaps.ts'
+import type { EntryFact } from '../LeaderLogs.ts'
+import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
 import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
 
 const RULE = 'FailedCommandNotCommitted'

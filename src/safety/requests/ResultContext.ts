@@ -1,9 +1,9 @@
 /** The facts that the checks of requests share. */
-import { show } from '../trace/explain.ts'
+import { show } from '../../trace/explain.ts'
 import type { Agenda } from './Agenda.ts'
 import type { CommandIndex } from './Commands.ts'
 import type { FateWatch } from './Fates.ts'
-import type { MonitorState } from './MonitorState.ts'
+import type { MonitorState } from '../MonitorState.ts'
 
 export interface ResultContext {
   readonly monitor: MonitorState

@@ -1,13 +1,13 @@
 /** The rule that a command whose client was given a success is committed. */
-import { hashOfText } from '../trace/Digest.ts'
-import { allCausesRead, onlyConcernsClients } from './Agenda.ts'
+import { hashOfText } from '../../trace/Digest.ts'
+import { allCausesRead } from './Agenda.ts'
 import { fateOf } from './Fates.ts'
-import { assuming, check, type FactAssumption, locationOf, recordGap } from './Findings.ts'
-import type { CoverageGap } from './Gaps.ts'
-import { commonPrefix, type EntryFact } from './LeaderLogs.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
-import type { MonitorState } from './MonitorState.ts'
-import { checkQuorum, logsAllServers } from './Quorums.ts'
+import { assuming, check, type FactAssumption, locationOf, recordGap } from '../Findings.ts'
+import type { CoverageGap } from '../Gaps.ts'
+import { commonPrefix, type EntryFact } from '../LeaderLogs.ts'
+import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
+import type { MonitorState } from '../MonitorState.ts'
+import { checkQuorum, logsAllServers } from '../Quorums.ts'
 import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
 import {
   describeSuccess,
@@ -16,7 +16,7 @@ import {
   showsQuorum,
   SUCCESS_RULE,
 } from './SuccessQuorums.ts'
-import { commandOf } from '../trace/Requests.ts'
+import { commandOf } from '../../trace/Requests.ts'
 
 const copiesOf = ({ commands }: ResultContext, { hash }: ReportedSuccess) =>
   commands.find(hash)?.byTerm ?? []

@@ -1,11 +1,11 @@
 /** The quorum that must have stored an entry by the time that a server reports its success. */
-import { acknowledgmentsOf, replicasOf } from './Commitment.ts'
-import { refuteByQuorum } from './EarlierCommits.ts'
-import { assuming, type TraceLocation } from './Findings.ts'
-import { commonPrefix, type EntryFact, logOf } from './LeaderLogs.ts'
-import type { MonitorState, QuorumClaim, ServerFacts } from './MonitorState.ts'
-import { commitConfigurations, possibleConfigurations } from './Quorums.ts'
-import { isQuorum } from './Voters.ts'
+import { acknowledgmentsOf, replicasOf } from '../Commitment.ts'
+import { refuteByQuorum } from '../EarlierCommits.ts'
+import { assuming, type TraceLocation } from '../Findings.ts'
+import { commonPrefix, type EntryFact, logOf } from '../LeaderLogs.ts'
+import type { MonitorState, QuorumClaim, ServerFacts } from '../MonitorState.ts'
+import { commitConfigurations, possibleConfigurations } from '../Quorums.ts'
+import { isQuorum } from '../Voters.ts'
 
 export const SUCCESS_RULE = 'SucceededCommandCommitted'
 

@@ -5,10 +5,9 @@
  * Entries are indexed only once a trace has logged a result. Until then, it suffices to remember the
  * commands that only `args.v` shows, because LeaderLogs.ts keeps the others.
  */
-import { hashOfText } from '../trace/Digest.ts'
-import type { TraceHeader } from '../trace/RaftTrace.ts'
-import { onlyConcernsClients } from './Agenda.ts'
-import { locationOf, type TraceLocation } from './Findings.ts'
+import { hashOfText } from '../../trace/Digest.ts'
+import type { TraceHeader } from '../../trace/RaftTrace.ts'
+import { locationOf, type TraceLocation } from '../Findings.ts'
 import {
   contentId,
   contentOf,
@@ -18,11 +17,11 @@ import {
   logOf,
   noteOwnEntry,
   termAt,
-} from './LeaderLogs.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
-import type { MonitorState, ServerFacts } from './MonitorState.ts'
+} from '../LeaderLogs.ts'
+import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
+import type { MonitorState, ServerFacts } from '../MonitorState.ts'
 import { createRefusals, type Refusals } from './Refusals.ts'
-import { createHashWindow, createWindow, WINDOW_SIZE } from './Window.ts'
+import { createHashWindow, createWindow, WINDOW_SIZE } from '../Window.ts'
 
 /** The entries of one term that hold the same command. */
 export interface CommandCopies {
@@ -67,7 +66,7 @@ const MAX_TERMS = 16
 interface Appended {
   readonly term: number
   readonly hash: number | null
-  readonly clientId?: number | undefined
+  readonly clientId?: number | string | undefined
   readonly sequenceNum?: number | undefined
   /** True if only the step's action suggests that the entry is not a command. */
   readonly isPresumed?: boolean

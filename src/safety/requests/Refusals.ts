@@ -2,9 +2,9 @@
  * Remembers the requests that servers rejected without appending them. If a trace shows such a request and lists
  * it as failed, that failure must not count against an earlier attempt with the same command.
  */
-import { hashOfText } from '../trace/Digest.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
-import { createWindow } from './Window.ts'
+import { hashOfText } from '../../trace/Digest.ts'
+import type { MonitoredStep } from '../MonitoredStep.ts'
+import { createWindow } from '../Window.ts'
 
 export interface Refusals {
   /** Records a step that received a request and appended nothing. */

@@ -3,14 +3,14 @@
  * committed entries on. A committed command is not taken to be executed unless a line says so,
  * because a state machine may detect a retry by an ID within the command.
  */
-import { hashOfJson, hashOfText } from '../trace/Digest.ts'
-import { show } from '../trace/explain.ts'
-import type { AppliedEntry } from '../trace/Requests.ts'
+import { hashOfJson, hashOfText } from '../../trace/Digest.ts'
+import { show } from '../../trace/explain.ts'
+import type { AppliedEntry } from '../../trace/Requests.ts'
 import type { CommandIndex } from './Commands.ts'
-import { check, locationOf, type TraceLocation } from './Findings.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
-import type { MonitorState } from './MonitorState.ts'
-import { createWindow, WINDOW_SIZE } from './Window.ts'
+import { check, locationOf, type TraceLocation } from '../Findings.ts'
+import type { MonitoredStep } from '../MonitoredStep.ts'
+import type { MonitorState } from '../MonitorState.ts'
+import { createWindow, WINDOW_SIZE } from '../Window.ts'
 
 /** A JSON value, reduced to a constant size. */
 export interface OpaqueValue {

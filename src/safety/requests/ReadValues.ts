@@ -2,13 +2,13 @@
  * The rule that a read returns the state at its index. A step may apply more entries after it has evaluated
  * a read, so that index is any from the one that the read must cover through the server's lastApplied.
  */
-import { hashOfText } from '../trace/Digest.ts'
-import { show } from '../trace/explain.ts'
+import { hashOfText } from '../../trace/Digest.ts'
+import { show } from '../../trace/explain.ts'
 import { createKnownEffects, type ExecutedEntry, opaque, type OpaqueValue } from './Executions.ts'
-import { assuming, locationOf, type TraceLocation } from './Findings.ts'
-import type { MonitoredStep, ServedValue } from './MonitoredStep.ts'
+import { assuming, locationOf, type TraceLocation } from '../Findings.ts'
+import type { MonitoredStep, ServedValue } from '../MonitoredStep.ts'
 import type { ResultContext } from './ResultContext.ts'
-import { createHashWindow } from './Window.ts'
+import { createHashWindow } from '../Window.ts'
 
 /** The value of a key from an index on. */
 interface Version {

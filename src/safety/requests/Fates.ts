@@ -1,7 +1,7 @@
 /** Tells whether an entry is committed or can never be, and waits for the line that decides it. */
-import { commonPrefix, type EntryFact } from './LeaderLogs.ts'
-import type { MonitorState } from './MonitorState.ts'
-import { WINDOW_SIZE } from './Window.ts'
+import { commonPrefix, type EntryFact } from '../LeaderLogs.ts'
+import type { MonitorState } from '../MonitorState.ts'
+import { WINDOW_SIZE } from '../Window.ts'
 
 /** An entry is `lost` if it conflicts with a committed entry, at its own index or before it. */
 export type EntryFate = 'committed' | 'lost' | 'open'

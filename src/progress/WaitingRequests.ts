@@ -1,8 +1,8 @@
 /** Pairs the arrival of each command and read with its outcome, using only the lines of its own server. */
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
 import { commandOf, servedIds } from '../trace/Requests.ts'
-import { locationOf, type TraceLocation } from './Findings.ts'
-import { WINDOW_SIZE } from './Window.ts'
+import { locationOf, type TraceLocation } from '../safety/Findings.ts'
+import { WINDOW_SIZE } from '../safety/Window.ts'
 
 export interface WaitingRequest {
   readonly kind: 'command' | 'read'

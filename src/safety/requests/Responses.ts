@@ -1,12 +1,12 @@
 /** The rule that a client gets the response that its command's entry produced. */
-import { hashOfText } from '../trace/Digest.ts'
-import type { CommandValue } from '../trace/Requests.ts'
+import { hashOfText } from '../../trace/Digest.ts'
+import type { CommandValue } from '../../trace/Requests.ts'
 import { allCausesRead } from './Agenda.ts'
 import { type Executions, opaque } from './Executions.ts'
 import { fateOf } from './Fates.ts'
-import { assuming, locationOf } from './Findings.ts'
-import type { EntryFact } from './LeaderLogs.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
+import { assuming, locationOf } from '../Findings.ts'
+import type { EntryFact } from '../LeaderLogs.ts'
+import type { MonitoredStep } from '../MonitoredStep.ts'
 import { type ResultContext, showCommand } from './ResultContext.ts'
 
 /** The number of entries per term that are compared with a value, so that each value costs constant time. */

@@ -2,25 +2,19 @@
  * Postpones the check of a request until later lines can decide it. A callback may log an outcome just
  * before the line of its own step, and another server's lines may be read at any later time.
  */
-import type { TraceLine } from '../trace/RaftTrace.ts'
 import {
   check,
   type Evidence,
   type FactAssumption,
   recordGap,
   type TraceLocation,
-} from './Findings.ts'
-import type { CoverageGap } from './Gaps.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
-import type { MonitorState, ServerFacts } from './MonitorState.ts'
-import { logsAllServers } from './Quorums.ts'
-import type { SafetyRule } from './Rules.ts'
-import { WINDOW_SIZE } from './Window.ts'
-
-/** Returns true for a line that names no input, and only tells what clients asked or were told. */
-export const onlyConcernsClients = (line: TraceLine): boolean =>
-  (line.results ?? line.reads ?? line.applied) !== undefined &&
-  (line.action ?? line.actions ?? line.message ?? line.state) === undefined
+} from '../Findings.ts'
+import type { CoverageGap } from '../Gaps.ts'
+import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
+import type { MonitorState, ServerFacts } from '../MonitorState.ts'
+import { logsAllServers } from '../Quorums.ts'
+import type { SafetyRule } from '../Rules.ts'
+import { WINDOW_SIZE } from '../Window.ts'
 
 /** The lines that have been read: a fact's own line, the line of its step too, or the whole trace. */
 export type Horizon = 'line' | 'step' | 'end'

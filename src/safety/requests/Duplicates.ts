@@ -1,13 +1,13 @@
 /** The rule that no request is executed twice (§8, dissertation §6.3). */
-import { hashOfText } from '../trace/Digest.ts'
-import type { ObservedState } from '../trace/Observed.ts'
+import { hashOfText } from '../../trace/Digest.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
 import { allCausesRead } from './Agenda.ts'
 import { createKnownEffects, type ExecutedEntry } from './Executions.ts'
-import { assuming, check, locationOf, recordGap, type TraceLocation } from './Findings.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
-import type { ServerFacts } from './MonitorState.ts'
+import { assuming, check, locationOf, recordGap, type TraceLocation } from '../Findings.ts'
+import type { MonitoredStep } from '../MonitoredStep.ts'
+import type { ServerFacts } from '../MonitorState.ts'
 import { type ResultContext, showCommand } from './ResultContext.ts'
-import { createHashWindow, createWindow } from './Window.ts'
+import { createHashWindow, createWindow } from '../Window.ts'
 
 const RULE = 'ExecutedAtMostOnce'
 
