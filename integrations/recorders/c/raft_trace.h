@@ -174,6 +174,12 @@ static inline void rjson_add_int(rjson *parent, const char *key, long long value
   rjson_add_raw(parent, key, digits);
 }
 
+static inline void rjson_add_uint(rjson *parent, const char *key, unsigned long long value) {
+  char digits[24];
+  snprintf(digits, sizeof digits, "%llu", value);
+  rjson_add_raw(parent, key, digits);
+}
+
 // Adds any `size` bytes as a string.
 static inline void rjson_add_bytes(rjson *parent, const char *key, const void *data, size_t size) {
   rtext_append(&rjson_add(parent, key, RJSON_STRING)->text, (const char *)data, size);
@@ -187,6 +193,13 @@ static inline void rjson_add_string(rjson *parent, const char *key, const char *
     rjson_add_bytes(parent, key, value, strlen(value));
 }
 
+// Replaces the key of the value that was added last with any `size` bytes. Use it for a binary key,
+// which the other functions would cut off at its first null byte.
+static inline void rjson_set_last_key(rjson *parent, const void *data, size_t size) {
+  parent->last->key.size = 0;
+  rtext_append(&parent->last->key, (const char *)data, size);
+}
+
 // Adds an array of the words in a list such as "steps received".
 static inline void rjson_add_words(rjson *parent, const char *key, const char *words) {
   rjson *array = rjson_add_array(parent, key);
@@ -196,20 +209,23 @@ static inline void rjson_add_words(rjson *parent, const char *key, const char *w
   }
 }
 
-// Adds a copy of `value`, unless it is NULL.
+static inline void rjson_add_all(rjson *parent, const rjson *source);
+
+// Adds a copy of `value`, unless it is NULL. To log a deletion, pass NULL to rjson_add_string.
 static inline void rjson_add_copy(rjson *parent, const char *key, const rjson *value) {
   if (value == NULL)
     return;
   rjson *copy = rjson_add(parent, key, value->kind);
   rtext_append(&copy->text, value->text.data, value->text.size);
-  for (const rjson *child = value->first; child != NULL; child = child->next)
-    rjson_add_copy(copy, child->key.data, child);
+  rjson_add_all(copy, value);
 }
 
 // Adds a copy of each child of `source`, which may be NULL.
 static inline void rjson_add_all(rjson *parent, const rjson *source) {
-  for (const rjson *child = source ? source->first : NULL; child != NULL; child = child->next)
-    rjson_add_copy(parent, child->key.data, child);
+  for (const rjson *child = source ? source->first : NULL; child != NULL; child = child->next) {
+    rjson_add_copy(parent, NULL, child);
+    rjson_set_last_key(parent, child->key.data, child->key.size);
+  }
 }
 
 // Appends a value to `out` as JSON, without any whitespace.

@@ -6,11 +6,39 @@ writes its own trace file in that directory. See docs/check/instrument.md.
 
 import itertools
 import json
+import math
 import os
 import re
 import threading
 
 _encode = json.JSONEncoder(separators=(",", ":")).encode
+
+
+def _plain(value, path):
+    """Returns JSON data that identifies a value, or raises. `path` locates the value in its line."""
+    if isinstance(value, str):
+        # JSON would merge two surrogates into the character that they stand for in UTF-16.
+        value = value.encode(errors="surrogatepass")
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return bytes(value).decode(errors="surrogateescape")
+    if value is None or isinstance(value, int):
+        return value
+    if isinstance(value, float) and math.isfinite(value):
+        return int(value) if value.is_integer() else value
+    if isinstance(value, (list, tuple)):
+        return [_plain(item, path) for item in value]
+    if isinstance(value, (set, frozenset)):
+        return sorted((_plain(item, path) for item in value), key=_encode)
+    if not isinstance(value, dict):
+        raise TypeError(f"{path} is {value!r}, expected a JSON value, bytes or a set")
+    members = {}
+    for key, item in value.items():
+        key = _plain(key, path)
+        name = key if isinstance(key, str) else _encode(key)
+        if name in members:
+            raise ValueError(f"{path} has two keys that are written as {name!r}")
+        members[name] = _plain(item, f"{path}.{name}")
+    return members
 
 
 def _file_name(name):
@@ -82,7 +110,11 @@ class Recorder:
             self.flush()
 
     def record(self, **line):
-        """Buffers the trace line for one step until `flush` is called."""
+        """Buffers the trace line for one step until `flush` is called.
+
+        Raises an error if JSON cannot identify a value, such as NaN or an arbitrary object. The
+        trace then fails `check`.
+        """
         if self.on:
             self._buffer({"server": self._server, **line})
 
@@ -105,6 +137,14 @@ class Recorder:
                 self._file.close()
 
     def _buffer(self, line):
-        text = _encode(line) + "\n"
+        try:
+            text = _encode(_plain(line, "line")) + "\n"
+        except Exception as error:
+            # The caller may catch the error, and a trace that only lacks this line could pass.
+            with self._lock:
+                self._file.write(f"{_encode({'recorderError': str(error)})}\n".encode())
+                self._file.flush()
+            error.add_note("RAFT_TRACE: cannot record a line")
+            raise
         with self._lock:
             self._lines.append(text)

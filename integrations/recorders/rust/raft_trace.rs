@@ -6,6 +6,10 @@
 //! A line can be any value that displays as a single-line JSON object, such as the result of
 //! `serde_json::json!` or `format!`. The recorder panics if it cannot write the trace, because a
 //! gap in the trace would look like a bug in the server.
+//!
+//! The recorder copies each line's text, so the caller encodes the values. Write bytes with
+//! [`text`]. Write a float that may not be finite with `to_string`, because `serde_json` turns it
+//! into `null`.
 
 use std::cell::RefCell;
 use std::fmt::Display;
@@ -44,6 +48,17 @@ pub fn start_run(name: impl Display) -> Option<PathBuf> {
     Some(run)
 }
 
+/// Returns the string for a command, key or value. Unlike `from_utf8_lossy`, this function gives
+/// different strings for different bytes. It returns UTF-8 unchanged unless that starts with `0x`,
+/// and any other data as `0x` and hexadecimal digits.
+#[allow(dead_code)] // a program whose values are all text does not need it
+pub fn text(data: &[u8]) -> String {
+    match std::str::from_utf8(data) {
+        Ok(utf8) if !utf8.starts_with("0x") => utf8.into(),
+        _ => data.iter().fold("0x".into(), |hex, byte| hex + &format!("{byte:02x}")),
+    }
+}
+
 /// Writes one server's trace file.
 ///
 /// Store the recorder with the server's state, so that the lines are in the same order as the
@@ -80,7 +95,7 @@ impl Recorder {
             let mut all: Vec<String> = servers.iter().map(quoted).collect();
             all.sort();
             let first = format!(r#""format":"raft-trace","version":1,"servers":[{}]"#, all.join(","));
-            recorder.lines = merge_fields(&first, header);
+            recorder.lines = recorder.merge_fields(&first, header);
             recorder.flush();
         }
         recorder
@@ -104,9 +119,13 @@ impl Recorder {
     }
 
     /// Buffers the trace line for one step until [`flush`](Self::flush) is called.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the line is not a JSON object. The trace then fails `check`.
     pub fn record(&mut self, line: impl Display) {
         if self.on() {
-            self.lines += &merge_fields(&self.server, line);
+            self.lines += &self.merge_fields(&self.server, line);
         }
     }
 
@@ -117,6 +136,20 @@ impl Recorder {
             file.write_all(self.lines.as_bytes()).expect("RAFT_TRACE: cannot write the trace file");
             self.lines.clear();
         }
+    }
+
+    /// Returns a JSON line that contains the fields in `first`, followed by the fields of `object`.
+    fn merge_fields(&self, first: &str, object: impl Display) -> String {
+        let object = object.to_string();
+        let Some(rest) = object.trim().strip_prefix('{').map(str::trim_start) else {
+            // A panic ends only this thread, and a trace that only lacks this line could pass.
+            let error = format!("line is {object}, expected a JSON object");
+            if let Some(mut file) = self.file.as_ref() {
+                let _ = writeln!(file, r#"{{"recorderError":{}}}"#, quoted(&error));
+            }
+            panic!("RAFT_TRACE: cannot record a line: {}", error);
+        };
+        ["{", first, if rest == "}" { "" } else { "," }, rest, "\n"].concat()
     }
 }
 
@@ -148,13 +181,6 @@ fn resume(path: &Path) -> io::Result<(File, String)> {
     file.set_len(complete_len as u64)?;
     let last_line = String::from_utf8_lossy(&old[..complete_len]).lines().last().unwrap_or_default().to_string();
     Ok((OpenOptions::new().append(true).open(path)?, last_line))
-}
-
-/// Returns a JSON line that contains the fields in `first`, followed by the fields of `object`.
-fn merge_fields(first: &str, object: impl Display) -> String {
-    let object = object.to_string();
-    let rest = object.trim().strip_prefix('{').expect("trace line should be a JSON object").trim_start();
-    ["{", first, if rest == "}" { "" } else { "," }, rest, "\n"].concat()
 }
 
 fn quoted(text: impl Display) -> String {

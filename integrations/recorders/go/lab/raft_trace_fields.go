@@ -5,12 +5,15 @@ package labrpc
 
 import (
 	"bytes"
+	"encoding"
+	"encoding/gob"
 	"errors"
 	"fmt"
 	"log"
 	"os"
 	"path/filepath"
 	"reflect"
+	"sort"
 	"strings"
 	"sync"
 	"unsafe"
@@ -286,8 +289,7 @@ func encodeEntries(slice reflect.Value) []Object {
 	for i := 0; i < slice.Len(); i++ {
 		entry := Object{"term": number(slice.Index(i), "entry.term")}
 		if value := findField(slice.Index(i), "entry.value"); value.IsValid() {
-			// A pointer arrives at the followers as the value that it points to.
-			entry["value"] = Command([]byte(strings.TrimPrefix(fmt.Sprint(value), "&")))
+			entry["value"] = Command([]byte(commandText(value)))
 		} else {
 			warnOnce("cannot find the field for entry.value in %v, so it is not checked; %s", slice.Type().Elem(), addName)
 		}
@@ -296,6 +298,57 @@ func encodeEntries(slice reflect.Value) []Object {
 		}
 	}
 	return list
+}
+
+// commandText identifies a command by the parts that gob sends to the followers. Gob follows
+// pointers, omits unexported fields, and does not tell nil from an empty slice or a pointer to 0.
+func commandText(v reflect.Value) string {
+	if v.IsValid() && v.Kind() != reflect.Ptr && v.Kind() != reflect.Interface {
+		pointer := reflect.New(v.Type())
+		pointer.Elem().Set(v)
+		switch custom := pointer.Interface().(type) {
+		case gob.GobEncoder:
+			return fmt.Sprint(custom.GobEncode())
+		case encoding.BinaryMarshaler:
+			return fmt.Sprint(custom.MarshalBinary())
+		}
+	}
+	var parts []string
+	switch v.Kind() {
+	case reflect.Invalid:
+		return "<nil>"
+	case reflect.Ptr, reflect.Interface:
+		return commandText(v.Elem())
+	case reflect.String:
+		return fmt.Sprintf("%q", v.String())
+	case reflect.Slice, reflect.Array:
+		if v.Type().Elem().Kind() == reflect.Uint8 {
+			return fmt.Sprintf("%q", v)
+		}
+		for i := 0; i < v.Len(); i++ {
+			parts = append(parts, commandText(v.Index(i)))
+		}
+		return "[" + strings.Join(parts, " ") + "]"
+	case reflect.Map:
+		for entries := v.MapRange(); entries.Next(); {
+			parts = append(parts, commandText(entries.Key())+":"+commandText(entries.Value()))
+		}
+		sort.Strings(parts)
+		return "map[" + strings.Join(parts, " ") + "]"
+	case reflect.Struct:
+		for i := 0; i < v.NumField(); i++ {
+			field := v.Field(i)
+			if !field.CanInterface() || field.Kind() == reflect.Chan || field.Kind() == reflect.Func {
+				continue
+			}
+			if field.Kind() == reflect.Ptr && field.IsNil() && field.Type().Elem().Kind() != reflect.Struct {
+				field = reflect.Zero(field.Type().Elem())
+			}
+			parts = append(parts, commandText(field))
+		}
+		return v.Type().Name() + "{" + strings.Join(parts, " ") + "}"
+	}
+	return fmt.Sprintf("%#v", v)
 }
 
 // Messages.

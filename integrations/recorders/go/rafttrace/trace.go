@@ -11,13 +11,17 @@ package rafttrace
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding"
 	"encoding/json"
 	"fmt"
 	"log"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"regexp"
+	"sort"
 	"strings"
 	"sync"
 	"unicode/utf8"
@@ -92,6 +96,9 @@ func (r *Recorder) Restarted() bool { return r != nil && len(r.lastLine) > 0 }
 
 // Record buffers the trace line for one step until Flush is called. Call Record while holding the
 // lock that guards the server's state, so that the lines are in the same order as the steps.
+//
+// Record exits the program if JSON cannot identify a value, such as NaN or a response with
+// unexported fields. The trace then fails the check.
 func (r *Recorder) Record(line Object) {
 	if r != nil {
 		r.buffer(with(Object{"server": r.server}, line))
@@ -125,7 +132,15 @@ func Command(data []byte) string {
 }
 
 func (r *Recorder) buffer(line Object) {
-	r.whileOpen(func() { must(json.NewEncoder(&r.buf).Encode(line)) })
+	r.whileOpen(func() {
+		text, err := toJSON(reflect.ValueOf(line), "line", 0)
+		if err != nil {
+			// A test may restart the program, and a trace that only lacks this line could pass.
+			fmt.Fprintf(r.file, "{\"recorderError\":%s}\n", quoteJSON(err.Error()))
+			must(fmt.Errorf("cannot record a line: %w", err))
+		}
+		r.buf.WriteString(text + "\n")
+	})
 }
 
 func (r *Recorder) whileOpen(do func()) {
@@ -169,6 +184,166 @@ func must(err error) {
 	if err != nil {
 		log.Fatalf("RAFT_TRACE: %v", err)
 	}
+}
+
+// Values.
+
+// maxValueDepth ends the encoding of a value that contains itself.
+const maxValueDepth = 1000
+
+// valuePaths matches the parts of a line that hold the state machine's own values.
+var valuePaths = regexp.MustCompile(`^line\.(applied|results|reads)`)
+
+// toJSON returns JSON that identifies a value, whose keys in its line are path. It follows
+// encoding/json, except that it keeps invalid UTF-8, writes bytes and errors as text, and writes a
+// nil map or slice as an empty one. A nil []byte is null, because it stands for a missing value.
+func toJSON(v reflect.Value, path string, depth int) (string, error) {
+	kind := v.Kind()
+	isBytes := kind == reflect.Slice && v.Type().Elem() == reflect.TypeOf(byte(0))
+	isReference := kind == reflect.Ptr || kind == reflect.Interface
+	if !v.IsValid() || (isBytes || isReference) && v.IsNil() {
+		return "null", nil
+	}
+	if depth > maxValueDepth {
+		return "", fmt.Errorf("%.40s... is nested too deeply, expected a value without cycles", path)
+	}
+	if isReference {
+		return toJSON(v.Elem(), path, depth+1)
+	}
+	// A pointer has the methods of both kinds of receiver.
+	pointer := reflect.New(v.Type())
+	pointer.Elem().Set(v)
+	switch value := pointer.Interface().(type) {
+	case json.Marshaler, encoding.TextMarshaler, *json.Number:
+		return standardJSON(value, path)
+	case error:
+		return quoteJSON(value.Error()), nil
+	}
+	switch kind {
+	case reflect.String:
+		return quoteJSON(v.String()), nil
+	case reflect.Map, reflect.Struct:
+		return objectJSON(v, path, depth+1)
+	case reflect.Slice, reflect.Array:
+		if isBytes {
+			return quoteJSON(string(v.Bytes())), nil
+		}
+		items := make([]string, v.Len())
+		for k := range items {
+			var err error
+			if items[k], err = toJSON(v.Index(k), path, depth+1); err != nil {
+				return "", err
+			}
+		}
+		return "[" + strings.Join(items, ",") + "]", nil
+	case reflect.Float32, reflect.Float64:
+		// The shortest digits of a large float are those of another integer. Adding 0 turns -0 into 0.
+		if math.Mod(v.Float(), 1) == 0 {
+			return fmt.Sprintf("%.0f", v.Float()+0), nil
+		}
+	}
+	return standardJSON(v.Interface(), path)
+}
+
+func standardJSON(value interface{}, path string) (string, error) {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", path, err)
+	}
+	return string(text), nil
+}
+
+// objectJSON returns a map or a struct as an object with sorted keys.
+func objectJSON(v reflect.Value, path string, depth int) (string, error) {
+	keys, values, err := membersOf(v, path)
+	if err != nil {
+		return "", err
+	}
+	members, seen := make([]string, len(keys)), map[string]bool{}
+	for k, key := range keys {
+		name, err := toJSON(key, path, depth)
+		if err != nil {
+			return "", err
+		}
+		if name[0] != '"' {
+			name = quoteJSON(name)
+		}
+		if seen[name] {
+			return "", fmt.Errorf("%s has two keys that are written as %s", path, name)
+		}
+		text, err := toJSON(values[k], path+"."+name[1:len(name)-1], depth)
+		if err != nil {
+			return "", err
+		}
+		members[k], seen[name] = name+":"+text, true
+	}
+	sort.Strings(members)
+	return "{" + strings.Join(members, ",") + "}", nil
+}
+
+// membersOf returns the entries of a map, or the fields of a struct as their json tags name them.
+func membersOf(v reflect.Value, path string) (keys, values []reflect.Value, err error) {
+	if v.Kind() == reflect.Map {
+		for entries := v.MapRange(); entries.Next(); {
+			keys, values = append(keys, entries.Key()), append(values, entries.Value())
+		}
+		return keys, values, nil
+	}
+	for k := 0; k < v.NumField(); k++ {
+		field, value := v.Type().Field(k), v.Field(k)
+		tag := field.Tag.Get("json")
+		name := strings.Split(tag, ",")[0]
+		has := func(option string) bool { return strings.Contains(tag+",", ","+option+",") }
+		isEmpty := value.IsZero() && value.Kind() != reflect.Struct ||
+			(value.Kind() == reflect.Slice || value.Kind() == reflect.Map) && value.Len() == 0
+		content := reflect.Indirect(value)
+		isEmbedded := field.Anonymous && name == ""
+		switch {
+		case tag == "-", has("omitempty") && isEmpty, has("omitzero") && value.IsZero(), isEmbedded && !content.IsValid():
+			continue
+		case isEmbedded && content.Kind() == reflect.Struct:
+			innerKeys, innerValues, err := membersOf(content, path)
+			if err != nil {
+				return nil, nil, err
+			}
+			keys, values = append(keys, innerKeys...), append(values, innerValues...)
+			continue
+		case field.PkgPath != "":
+			if !value.IsZero() && valuePaths.MatchString(path) {
+				return nil, nil, fmt.Errorf("%s is a %v with the unexported field %s, expected plain data or a MarshalJSON method", path, v.Type(), field.Name)
+			}
+			continue
+		case has("string") && content.IsValid() && content.Kind() <= reflect.Float64:
+			text, err := standardJSON(value.Interface(), path)
+			if err != nil {
+				return nil, nil, err
+			}
+			value = reflect.ValueOf(strings.Trim(text, `"`))
+		}
+		if name == "" {
+			name = field.Name
+		}
+		keys, values = append(keys, reflect.ValueOf(name)), append(values, value)
+	}
+	return keys, values, nil
+}
+
+// quoteJSON returns a JSON string. Each byte that is not valid UTF-8 becomes a lone surrogate, which
+// no character uses, so different bytes stay different.
+func quoteJSON(text string) string {
+	quoted := []byte{'"'}
+	for len(text) > 0 {
+		c, size := utf8.DecodeRuneInString(text)
+		if c == utf8.RuneError && size == 1 {
+			quoted = append(quoted, fmt.Sprintf(`\udc%02x`, text[0])...)
+		} else if c < ' ' || c == '"' || c == '\\' {
+			quoted = append(quoted, fmt.Sprintf(`\u%04x`, c)...)
+		} else {
+			quoted = append(quoted, text[:size]...)
+		}
+		text = text[size:]
+	}
+	return string(append(quoted, '"'))
 }
 
 // Integration with `go test`.

@@ -3,6 +3,11 @@ package rafttrace;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -11,7 +16,13 @@ import java.nio.file.Paths;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Writes one Raft server's trace for {@code raft-conformance check}. See docs/check/instrument.md.
@@ -20,13 +31,17 @@ import java.util.TreeSet;
  * server writes its own trace file in that directory.
  *
  * <p>Call {@link #record} while holding the lock that guards the server's state, so that the lines
- * are in the same order as the steps. Maps, collections, numbers, booleans, and null are written as
- * the corresponding JSON values. Any other object is written as a string, using {@code toString}.
+ * are in the same order as the steps. Maps, collections, arrays, numbers, booleans, and null are
+ * written as the corresponding JSON values, and bytes as a string. Any other object is written as a
+ * string, using {@code toString}, which must show the object's contents and not its identity.
  */
 public final class Recorder implements AutoCloseable {
     private static final String ROOT = System.getenv().getOrDefault("RAFT_TRACE", "");
     private static final ThreadLocal<Path> THREAD_RUN = new ThreadLocal<>();
     private static volatile Path latestRun = Paths.get(ROOT);
+    /** Matches an array, an object or a buffer without its contents, as a record's text may have. */
+    private static final Pattern IDENTITY =
+            Pattern.compile("(\\[[BCDFIJSZ]|\\w;)@[0-9a-f]|[A-Z][\\w$/]{0,99}@[0-9a-f]{6,8}(?![\\w.:-])|Buffer\\[pos=");
 
     private final String server;
     private final StringBuilder lines = new StringBuilder();
@@ -114,7 +129,12 @@ public final class Recorder implements AutoCloseable {
         return restarted;
     }
 
-    /** Buffers the trace line for one step until {@link #flush} is called. */
+    /**
+     * Buffers the trace line for one step until {@link #flush} is called.
+     *
+     * @throws IllegalArgumentException if JSON cannot identify a value, such as NaN. The trace then
+     *     fails {@code check}.
+     */
     public synchronized void record(Map<String, ?> line) {
         if (on()) buffer(fields("server", server), line);
     }
@@ -124,12 +144,8 @@ public final class Recorder implements AutoCloseable {
      * state and before sending any messages.
      */
     public synchronized void flush() {
-        try {
-            if (on()) file.write(lines.toString().getBytes(StandardCharsets.UTF_8));
-            lines.setLength(0);
-        } catch (IOException error) {
-            throw new UncheckedIOException("RAFT_TRACE: cannot write the trace file", error);
-        }
+        if (on()) write(lines.toString());
+        lines.setLength(0);
     }
 
     /** Closes the trace file. Lines that have not been flushed are discarded, as in a crash. */
@@ -157,40 +173,114 @@ public final class Recorder implements AutoCloseable {
         return name + ".ndjson";
     }
 
+    private void write(String text) {
+        try {
+            file.write(text.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException error) {
+            throw new UncheckedIOException("RAFT_TRACE: cannot write the trace file", error);
+        }
+    }
+
     private void buffer(Map<String, Object> first, Map<String, ?> rest) {
         first.putAll(rest);
-        json(first).append('\n');
-    }
-
-    private StringBuilder json(Object value) {
-        if (value == null || value instanceof Number || value instanceof Boolean) return lines.append(value);
-        if (value instanceof Map) {
-            lines.append('{');
-            ((Map<?, ?>) value).forEach((name, field) -> {
-                quoted(name.toString()).append(':');
-                json(field).append(',');
-            });
-            return closeWith('}');
+        try {
+            first.computeIfPresent("note", (name, note) -> writableNote(note));
+            lines.append(json(first, "line", false)).append('\n');
+        } catch (RuntimeException | StackOverflowError error) {
+            // An executor may swallow the exception, and a trace that only lacks this line could pass.
+            String reason = error instanceof IllegalArgumentException ? error.getMessage() : error.toString();
+            write("{\"recorderError\":" + quoted(String.valueOf(reason)) + "}\n");
+            throw new IllegalArgumentException("RAFT_TRACE: cannot record a line: " + reason, error);
         }
-        if (value instanceof Collection) {
-            lines.append('[');
-            for (Object element : (Collection<?>) value) json(element).append(',');
-            return closeWith(']');
+    }
+
+    /** Returns a note as it is, or its description if it has no JSON. The checker ignores notes. */
+    private static Object writableNote(Object note) {
+        try {
+            json(note, "line.note", false);
+            return note;
+        } catch (IllegalArgumentException error) {
+            return note.toString();
         }
-        return quoted(value.toString());
     }
 
-    private StringBuilder closeWith(char bracket) {
-        if (lines.charAt(lines.length() - 1) == ',') lines.setLength(lines.length() - 1);
-        return lines.append(bracket);
+    /**
+     * Returns JSON that identifies a value, or throws.
+     *
+     * @param path the keys that lead to the value
+     * @param inSet whether to sort keys, so that a set's order depends only on its contents
+     */
+    private static String json(Object value, String path, boolean inSet) {
+        return switch (value) {
+            case null -> "null";
+            case Boolean flag -> flag.toString();
+            case String text -> quoted(text);
+            case Number number -> number(number, path);
+            case byte[] bytes -> quoted(decoded(ByteBuffer.wrap(bytes)));
+            case ByteBuffer bytes -> quoted(decoded(bytes.duplicate()));
+            case Map<?, ?> map -> object(map, path, inSet);
+            case Set<?> set -> array(set.stream().map(item -> json(item, path, true)).sorted());
+            case Collection<?> items -> array(items.stream().map(item -> json(item, path, inSet)));
+            case Object items when items.getClass().isArray() ->
+                array(IntStream.range(0, Array.getLength(items)).mapToObj(k -> json(Array.get(items, k), path, inSet)));
+            default -> quoted(description(value, path));
+        };
     }
 
-    private StringBuilder quoted(String text) {
-        lines.append('"');
+    private static String array(Stream<String> items) {
+        return items.collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private static String object(Map<?, ?> map, String path, boolean inSet) {
+        Map<String, String> members = inSet ? new TreeMap<>() : new LinkedHashMap<>();
+        map.forEach((key, value) -> {
+            String keyJson = json(key, path, true);
+            String name = keyJson.startsWith("\"") ? keyJson : quoted(keyJson);
+            String member = name + ":" + json(value, path + "." + name.substring(1, name.length() - 1), inSet);
+            if (members.put(name, member) != null)
+                throw new IllegalArgumentException(path + " has two keys that are written as " + name);
+        });
+        return "{" + String.join(",", members.values()) + "}";
+    }
+
+    /** Returns the exact digits of an integer. The checker reads any other number as a double. */
+    private static String number(Number number, String path) {
+        double nearest = number.doubleValue();
+        boolean isFloat = number instanceof Double || number instanceof Float;
+        if (isFloat && nearest % 1 == 0) return new BigDecimal(nearest).toPlainString();
+        try {
+            BigDecimal exact = new BigDecimal(number.toString()).stripTrailingZeros();
+            if (isFloat || exact.scale() <= 0 || exact.compareTo(BigDecimal.valueOf(nearest)) == 0)
+                return exact.toPlainString();
+        } catch (NumberFormatException notFinite) {
+            // NaN and the infinities are refused below.
+        }
+        throw new IllegalArgumentException(path + " is " + number + ", expected an integer or a finite double");
+    }
+
+    private static String description(Object value, String path) {
+        String text = value.toString();
+        boolean isInherited = text.equals(value.getClass().getName() + "@" + Integer.toHexString(value.hashCode()));
+        if (isInherited || IDENTITY.matcher(text).find())
+            throw new IllegalArgumentException(path + " is " + text + ", expected a toString that shows the contents");
+        return text;
+    }
+
+    /** Decodes UTF-8. Each invalid byte becomes a lone surrogate, so different bytes stay different. */
+    private static String decoded(ByteBuffer bytes) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        CharBuffer text = CharBuffer.allocate(bytes.remaining());
+        while (decoder.decode(bytes, text, true).isError()) text.put((char) (0xdc00 | bytes.get() & 0xff));
+        return text.flip().toString();
+    }
+
+    private static String quoted(String text) {
+        StringBuilder json = new StringBuilder("\"");
         for (char c : text.toCharArray()) {
-            if (c < ' ' || c == '"' || c == '\\') lines.append(String.format("\\u%04x", (int) c));
-            else lines.append(c);
+            // UTF-8 would turn every lone surrogate into a question mark.
+            if (c < ' ' || c == '"' || c == '\\' || Character.isSurrogate(c)) json.append(String.format("\\u%04x", (int) c));
+            else json.append(c);
         }
-        return lines.append('"');
+        return json.append('"').toString();
     }
 }

@@ -1,4 +1,6 @@
 // The C version of voter.py. It is also valid C++.
+#include <assert.h>
+#include <limits.h>
 #include <signal.h>
 
 #include "raft_trace.h"
@@ -9,9 +11,29 @@ static rjson *object_with(const char *key, const char *value) {
   return object;
 }
 
+// Checks that binary keys and values survive the copy that the recorder makes of each line.
+static void check_binary_values(void) {
+  rjson *writes = rjson_new(), *copy = rjson_new();
+  rjson_add_uint(writes, NULL, ULLONG_MAX);
+  rjson_set_last_key(writes, "\0\x80", 2);
+  rjson_add_bytes(writes, "replaced", "\0\xc3\xa9\xc3\xff", 5);
+  rjson_set_last_key(writes, "\0\x81", 2);
+  rjson_add_string(writes, "", NULL);
+  rjson_add_copy(copy, "writes", writes);
+  rtext text = {NULL, 0, 0};
+  rjson_print(&text, copy);
+  const char *expected = "{\"writes\":{\"\\u0000\\udc80\":18446744073709551615,"
+                         "\"\\u0000\\udc81\":\"\\u0000\xc3\xa9\\udcc3\\udcff\",\"\":null}}";
+  assert(strcmp(text.data, expected) == 0);
+  free(text.data);
+  rjson_free(copy);
+  rjson_free(writes);
+}
+
 int main(int count, char **args) {
   if (count != 3)
     return 2;
+  check_binary_values();
   const char *candidate = args[1], *note = args[2], *servers[] = {"s3", "s2", "s1"};
 
   raft_trace *other = raft_trace_open(candidate, servers, 3, object_with("note", note));

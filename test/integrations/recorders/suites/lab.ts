@@ -190,7 +190,7 @@ export const lab: RecorderSuite = {
           'the reply to a vote request': /"sent":.*"RequestVoteResponse"/,
           'the reply to entries': /"sent":.*"AppendEntriesResponse"/,
           'the reply to a snapshot': /"sent":.*"InstallSnapshotResponse"/,
-          'a no-op': /"ClientRequest".*"value":"\\u003cnil/,
+          'a no-op': /"ClientRequest".*"value":"<nil>"/,
           'a vote that a helper goroutine receives': /"HandleRequestVoteResponse"/,
         },
       },

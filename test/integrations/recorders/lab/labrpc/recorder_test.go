@@ -4,10 +4,13 @@ package labrpc
 // `init --lab` has added the recorder to this package.
 
 import (
+	"bytes"
+	"encoding/gob"
 	"os"
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 )
 
 type plain struct{ Term int }
@@ -198,5 +201,52 @@ func TestReplyIsRecordedWhenTheHandlerReturns(t *testing.T) {
 	}
 	if strings.Contains(lines[3], `"sent"`) {
 		t.Errorf("%s acknowledges a snapshot that is not installed", lines[3])
+	}
+}
+
+type operation struct {
+	Key, Value string
+	Data       []byte
+	Version    *int
+	Deadline   time.Time
+	local      int
+}
+
+func TestCommandsAreIdentifiedByWhatFollowersReceive(t *testing.T) {
+	gob.Register(operation{})
+	gob.Register(map[string]int{})
+	commands := []any{
+		1,
+		"1",
+		[]string{"a b"},
+		[]string{"a", "b"},
+		map[string]int{"a": 1, "b": 2, "c": 3},
+		operation{Key: "a b", Value: "c"},
+		operation{Key: "a", Value: "b c"},
+		&operation{Version: new(1)},
+		operation{Version: new(2)},
+		operation{Data: []byte{}, Version: new(0), local: 1},
+		operation{Data: []byte{0x80}},
+		operation{Deadline: time.Now()},
+		nil,
+	}
+	type entry struct {
+		Term    int
+		Command any
+	}
+	seen := map[any]bool{}
+	for _, command := range commands {
+		sent, received := []entry{{1, command}}, []entry{}
+		var wire bytes.Buffer
+		must(gob.NewEncoder(&wire).Encode(sent))
+		must(gob.NewDecoder(&wire).Decode(&received))
+		value := encodeEntries(reflect.ValueOf(sent))[0]["value"]
+		if copied := encodeEntries(reflect.ValueOf(received))[0]["value"]; copied != value {
+			t.Errorf("%#v is %q on the leader and %q on a follower", command, value, copied)
+		}
+		if seen[value] {
+			t.Errorf("%#v is %q, as another command is", command, value)
+		}
+		seen[value] = true
 	}
 }
