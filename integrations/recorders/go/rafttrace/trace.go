@@ -255,7 +255,7 @@ func standardJSON(value interface{}, path string) (string, error) {
 
 // objectJSON returns a map or a struct as an object with sorted keys.
 func objectJSON(v reflect.Value, path string, depth int) (string, error) {
-	keys, values, err := membersOf(v, path)
+	keys, values, err := jsonMembers(v, path)
 	if err != nil {
 		return "", err
 	}
@@ -281,8 +281,8 @@ func objectJSON(v reflect.Value, path string, depth int) (string, error) {
 	return "{" + strings.Join(members, ",") + "}", nil
 }
 
-// membersOf returns the entries of a map, or the fields of a struct as their json tags name them.
-func membersOf(v reflect.Value, path string) (keys, values []reflect.Value, err error) {
+// jsonMembers returns the entries of a map, or the fields of a struct as their json tags name them.
+func jsonMembers(v reflect.Value, path string) (keys, values []reflect.Value, err error) {
 	if v.Kind() == reflect.Map {
 		for entries := v.MapRange(); entries.Next(); {
 			keys, values = append(keys, entries.Key()), append(values, entries.Value())
@@ -302,7 +302,7 @@ func membersOf(v reflect.Value, path string) (keys, values []reflect.Value, err 
 		case tag == "-", has("omitempty") && isEmpty, has("omitzero") && value.IsZero(), isEmbedded && !content.IsValid():
 			continue
 		case isEmbedded && content.Kind() == reflect.Struct:
-			innerKeys, innerValues, err := membersOf(content, path)
+			innerKeys, innerValues, err := jsonMembers(content, path)
 			if err != nil {
 				return nil, nil, err
 			}
