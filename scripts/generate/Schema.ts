@@ -50,6 +50,8 @@ const leafSchema = (form: Leaf): JsonSchema => {
       }
     case 'String':
       return { type: 'string', minLength: form.min }
+    case 'ClientId':
+      return { anyOf: [{ type: 'integer' }, { type: 'string' }] }
     case 'Boolean':
       return { type: 'boolean' }
     case 'Constant':

@@ -2,7 +2,13 @@
  * The JSON Schema of a vector file. It reuses the trace format's states, messages and arguments.
  */
 import { type ClosedForm, flag, type Form, name, text } from '../../src/trace/Codec.ts'
-import { Natural, ObservedMessage, ObservedState, ServerId } from '../../src/trace/Observed.ts'
+import {
+  Integer,
+  Natural,
+  ObservedMessage,
+  ObservedState,
+  ServerId,
+} from '../../src/trace/Observed.ts'
 import { ACTIONS, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { schemaDocument } from '../generate/Schema.ts'
 import { variables } from '../../src/trace/Variables.ts'
@@ -97,7 +103,24 @@ const fields: Record<Exclude<keyof Vector, 'free'>, Form> = {
   runUnless: options,
 }
 
+const withNumericIdsIn = (form: ClosedForm): ClosedForm => ({
+  ...form,
+  fields: form.fields.map(([key, field]) => [
+    key,
+    { ...field, form: withNumericIds(field.form, key) },
+  ]),
+})
+
+/** Makes each client ID an integer. A trace may have any ID, but a vector has those of the specification. */
+const withNumericIds = (form: Form, key = ''): Form => {
+  if (form._tag === 'ClientId') return key === 'c' ? Natural.form : Integer.form
+  if (form._tag === 'Closed') return withNumericIdsIn(form)
+  if (form._tag !== 'Cases') return 'of' in form ? { ...form, of: withNumericIds(form.of) } : form
+  const cases = form.cases.map(([type, each]) => [type, withNumericIdsIn(each)] as const)
+  return { ...form, cases, otherwise: withNumericIdsIn(form.otherwise) }
+}
+
 export const schema = schemaDocument(
   'Raft test vectors, v1',
-  listOf(record('a vector', fields, { free: prose })),
+  withNumericIds(listOf(record('a vector', fields, { free: prose }))),
 )

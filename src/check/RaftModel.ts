@@ -23,7 +23,7 @@ ${constantsSection({ servers: [] })}
 
 /**
  * The model used for trace validation. It checks one server's action at a time, so it overrides the
- * operators for the network, leases, the state machine and two slow searches (see `spec/CheckedRaft.tla`).
+ * operators for the network, leases, the state machine, sessions and two slow searches (see `spec/CheckedRaft.tla`).
  */
 export const checkedRaft: RaftModel = {
   root: 'CheckedRaft',
@@ -33,6 +33,8 @@ export const checkedRaft: RaftModel = {
   WithoutMessage <- KeepSent
   LeaseMayDependOn <- NoLeaseAssumption
   Execute <- SkipExecution
+  AfterRegistration <- SkipRegistration
+  AfterSessionRequest <- SkipSessionRequest
   BackOff <- BackOffBySearch
   CommonPrefixLength <- CommonPrefixBySearch
 `,

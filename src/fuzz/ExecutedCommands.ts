@@ -6,6 +6,7 @@
 import type { Index, ServerId } from '../raft/Scalars.ts'
 import { defaultMaxSessions } from '../raft/Server.ts'
 import type { StepResponse } from '../trace/Adapter.ts'
+import type { ClientId } from '../trace/ClientIds.ts'
 import type { ObservedEntry } from '../trace/Observed.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import type { AppliedEntry } from '../trace/Requests.ts'
@@ -45,9 +46,9 @@ interface Session {
  * concurrent requests, and whether the state machine removes the duplicates of a forwarded command.
  */
 const createSessionRules = (executions: readonly Execution[], maxSessions: number) => {
-  const sessions = new Map<Index, Session>()
+  const sessions = new Map<ClientId, Session>()
   const commands = new Set<string>()
-  const sessionOf = (clientId: Index): Session => {
+  const sessionOf = (clientId: ClientId): Session => {
     const known = sessions.get(clientId)
     if (known !== undefined) return known
     if (sessions.size >= maxSessions) for (const each of sessions.values()) each.isOpen = false

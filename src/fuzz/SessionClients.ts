@@ -1,12 +1,13 @@
 /** Remembers the requests that the clients of a run have sent within sessions, so that they can retry them (dissertation §6.3). */
 import type { AdapterInput } from '../trace/Adapter.ts'
+import type { ClientId } from '../trace/ClientIds.ts'
 import type { ObservedArguments } from '../trace/RaftTrace.ts'
 import { commandOf, type CommandResults } from '../trace/Requests.ts'
 
 export interface SessionClients {
   readonly add: (input: AdapterInput) => void
   /** Returns the distinct requests of a client, in the order in which it first sent them. */
-  readonly requestsOf: (clientId: number | undefined) => readonly ObservedArguments[]
+  readonly requestsOf: (clientId: ClientId | undefined) => readonly ObservedArguments[]
   /** Returns true if a client has sent a request with this sequence number before. */
   readonly isRetry: (input: AdapterInput) => boolean
   readonly isInSession: (command: string) => boolean
@@ -18,10 +19,10 @@ export interface SessionClients {
 }
 
 export const createSessionClients = (): SessionClients => {
-  const sessions = new Map<number | undefined, readonly ObservedArguments[]>()
+  const sessions = new Map<ClientId | undefined, readonly ObservedArguments[]>()
   const commands = new Set<string | undefined>()
   const superseded = new Set<string | undefined>()
-  const requestsOf = (clientId: number | undefined) => sessions.get(clientId) ?? []
+  const requestsOf = (clientId: ClientId | undefined) => sessions.get(clientId) ?? []
   const isRetry = ({ action, args = {} }: AdapterInput): boolean =>
     action === 'SessionRequest' && requestsOf(args.c).some(({ n }) => n === args.n)
   return {

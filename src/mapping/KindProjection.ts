@@ -37,7 +37,14 @@ import {
   recordOf,
   sequenceOf,
 } from './Bijection.ts'
-import { fieldOf, mappingOf, numberMappingOf, numberOf, textOf } from './ReadValue.ts'
+import { fieldOf, mappingOf, numberOf, textOf } from './ReadValue.ts'
+import { clientIdOf, clientValue, sessionsOf, tableOf } from './Sessions.ts'
+
+/** The core's client IDs are numbers. Those of a trace may also be strings, and take the same conversions. */
+const clientProjection = (interner: Interner): Bijection<number> => ({
+  alpha: (id) => clientValue(interner, id),
+  gamma: (value) => clientIdOf(value) as number,
+})
 
 const entryProjection = (
   { nil, command }: Names,
@@ -50,7 +57,7 @@ const entryProjection = (
   const ofSession = recordOf<SessionRequestEntry>(interner, {
     term: number,
     value: command,
-    clientId: number,
+    clientId: clientProjection(interner),
     sequenceNum: number,
   })
   const plain = recordOf<CommandEntry>(interner, { term: number, value: orNil(nil, command) })
@@ -96,18 +103,14 @@ const sessionProjection = (
     lastIndex: number,
   })
   return {
-    alpha: (sessions) => {
-      const byId = sessions.toSorted((a, b) => a.clientId - b.clientId)
-      return interner.fn(
-        interner.set(byId.map(({ clientId }) => clientId)),
-        byId.map((each) => session.alpha({ response: null, ...each })),
-      )
-    },
+    alpha: (sessions) =>
+      tableOf(interner, new Map(sessions.map((each) => [each.clientId, each])), (each) =>
+        session.alpha({ response: null, ...each }),
+      ),
     gamma: (value) => {
-      const { domain, images } = numberMappingOf(value)
-      const sessions = domain.map((clientId, k): Session => ({
-        clientId,
-        ...session.gamma(images[k] as Value),
+      const sessions = Array.from(sessionsOf(value), ([clientId, each]): Session => ({
+        clientId: clientId as number,
+        ...session.gamma(each),
       }))
       return sessions.toSorted((a, b) => a.lastIndex - b.lastIndex)
     },

@@ -49,24 +49,15 @@ export const mappingOf = (value: Value): Mapping => {
   throw new Error('expected a function')
 }
 
-/**
- * Returns the domain and values of a function over integers, including a sequence (domain 1..n).
- */
-export const numberMappingOf = (
-  value: Value,
-): { readonly domain: readonly number[]; readonly images: readonly Value[] } => {
-  if (typeof value === 'object' && value.kind === 'Sequence') {
-    const images = elementsOf(value)
-    return { domain: images.map((_, k) => k + 1), images }
-  }
-  const { domain, images } = mappingOf(value)
-  return { domain: domain.map(numberOf), images }
+/** Returns a field of a record, or undefined if the field is missing. */
+export const findField = (record: Value, name: string): Value | undefined => {
+  const { domain, images } = mappingOf(record)
+  return images[domain.findIndex((key) => textOf(key) === name)]
 }
 
 /** Returns a field of a record. Throws if the field is missing. */
 export const fieldOf = (record: Value, name: string): Value => {
-  const { domain, images } = mappingOf(record)
-  const value = images[domain.findIndex((key) => textOf(key) === name)]
+  const value = findField(record, name)
   if (value === undefined) throw new Error(`expected a record with the field ${name}`)
   return value
 }

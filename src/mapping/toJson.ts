@@ -1,6 +1,7 @@
 import { match, P } from 'ts-pattern'
 import { items } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
+import { clientIdOf } from './Sessions.ts'
 
 export type SpecJson =
   string | number | boolean | null | readonly SpecJson[] | { readonly [key: string]: SpecJson }
@@ -15,7 +16,10 @@ export const toJson = (value: Value): SpecJson => {
   if (typeof value !== 'object') return value
   return match(value)
     .with({ kind: 'String' }, ({ text }) => text)
-    .with({ kind: 'ModelValue' }, ({ name }) => (name === 'Nil' ? null : name))
+    .with({ kind: 'ModelValue' }, (model) => {
+      if (model.name.startsWith('"')) return clientIdOf(model)
+      return model.name === 'Nil' ? null : model.name
+    })
     .with({ kind: 'Sequence' }, (sequence) => items(sequence).map(toJson))
     .with({ kind: 'Set' }, (set) => set.items.map(toJson))
     .with({ kind: 'Function' }, ({ domain, values }) =>

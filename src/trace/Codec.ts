@@ -7,11 +7,14 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
+import { canonicalClientId, type ClientId } from './ClientIds.ts'
+import { isLargeInteger, isLargeNumber, type LargeNumber } from './LargeNumbers.ts'
 
 /** A description of the values that a codec accepts. */
 export type Form =
   | { readonly _tag: 'Integer'; readonly min: number; readonly max: number }
   | { readonly _tag: 'String'; readonly min: number }
+  | { readonly _tag: 'ClientId'; readonly maxIndex: number }
   | { readonly _tag: 'Boolean' }
   | { readonly _tag: 'Constant'; readonly value: string | number | true }
   | { readonly _tag: 'Name'; readonly names: readonly string[] }
@@ -84,18 +87,32 @@ const codec = <A, F extends Form>(
 const fits = (part: Codec<unknown>, value: unknown): boolean => part.is(value)
 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !isLargeNumber(value)
 
 /** Accepts integers from `min` to `max`, inclusive. */
 export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): Codec<number> =>
   codec(
-    max < Infinity ? `an integer from ${min} to ${max}` : 'an integer',
+    `an integer from ${min} to ${max}`,
     { _tag: 'Integer', min, max },
     (value): value is number =>
       typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max,
   )
 
-export const anyInteger = integer(-Infinity, Infinity)
+export const anyInteger = codec(
+  'an integer',
+  { _tag: 'Integer', min: -Infinity, max: Infinity },
+  (value): value is number | LargeNumber => Number.isInteger(value) || isLargeInteger(value),
+)
+
+/** Accepts a client ID in its canonical form. `decodeValue` converts the other forms to that one. */
+export const clientId = (maxIndex: number): Codec<ClientId> =>
+  codec(
+    'a client ID (an integer or a string)',
+    { _tag: 'ClientId', maxIndex },
+    (value): value is ClientId =>
+      (typeof value === 'string' || Number.isInteger(value)) &&
+      canonicalClientId(value, maxIndex) === value,
+  )
 
 export const text = (expected: string, min = 0): Codec<string> =>
   codec(
@@ -197,6 +214,7 @@ export const MAX_DEPTH = 100
 const isNestedWithin = (levels: number, value: unknown): boolean =>
   typeof value !== 'object' ||
   value === null ||
+  isLargeNumber(value) ||
   (levels > 0 && Object.values(value).every((item) => isNestedWithin(levels - 1, item)))
 
 export const anything: Codec<unknown> = codec(

@@ -7,6 +7,7 @@
  * that changed. States are immutable, so the hash of each array and object is computed only once.
  */
 import type { AppliedState } from '../raft/StateMachine.ts'
+import { canonicalText, isLargeNumber } from './LargeNumbers.ts'
 
 /** Hashes have 52 bits, so that the sum of two is still an exact integer. */
 const MODULUS = 2 ** 52
@@ -34,7 +35,7 @@ export const hashOfText = (text: string): number => hashText(text, 1)
 type Container = Readonly<Record<string | number, unknown>>
 
 const isContainer = (value: unknown): value is Container =>
-  typeof value === 'object' && value !== null
+  typeof value === 'object' && value !== null && !isLargeNumber(value)
 
 const keysOf = (container: Container): Iterable<string | number> =>
   Array.isArray(container) ? container.keys() : Object.keys(container)
@@ -79,13 +80,14 @@ const termsOf = (container: Container, earlier: unknown): Terms => {
 }
 
 const hashOf = (value: unknown, earlier: unknown): number => {
+  if (isLargeNumber(value)) return hashText(canonicalText(value), 0)
   if (!isContainer(value)) return hashText(String(value), typeof value === 'string' ? 1 : 0)
   const terms = cache.get(value) ?? termsOf(value, earlier)
   cache.set(value, terms)
   return hashText(Array.isArray(value) ? '[]' : '{}', terms.sum)
 }
 
-/** Returns a 52-bit hash of a JSON value. It does not depend on the order of an object's keys. */
+/** Returns a 52-bit hash of a JSON value. It does not depend on the order of an object's keys, or on the spelling of a number. */
 export const hashOfJson = (value: unknown): number => hashOf(value, undefined)
 
 /** The length of the longest string that `abridged` keeps. */

@@ -1,5 +1,6 @@
 /** Recognizes values that have the right type, but that no correct server holds or sends. */
 import { isObject } from './Codec.ts'
+import { decimalOf, isLargeInteger, isLargeNumber } from './LargeNumbers.ts'
 import type { TraceLine } from './RaftTrace.ts'
 
 const minimumOf = (field: string): number => (field === 'nextIndex' ? 1 : 0)
@@ -87,30 +88,29 @@ export const isNegativeEmptyLog = (fields: Positions): boolean =>
 /** The distance from 2^32 or 2^64 within which a value counts as a negative number that has wrapped. */
 const MAX_UNDERFLOW = 2 ** 16
 
-/** A line has no index deeper than `sent[0].data[0].sessions[0].lastIndex`. */
-const MAX_DEPTH = 7
-
 /** The keys of numbers that cannot underflow: a term only grows, and the recorder chooses `from`. */
-const OTHER_KEYS = /^(note|from|term)$|Term$/
+const OTHER_KEYS = /^(from|term)$|Term$/
 
-/** Returns the negative number that an unsigned integer stands for, or the integer itself. */
-const signed = (value: number): number => {
-  if (value < 2 ** 32 && value >= 2 ** 32 - MAX_UNDERFLOW) return value - 2 ** 32
-  // JSON.parse rounds 2^64 - 1 up to 2^64.
-  if (value <= 2 ** 64 && value >= 2 ** 64 - MAX_UNDERFLOW) return Math.min(-1, value - 2 ** 64)
-  return value
+/** Returns the negative number that an index stands for if it has wrapped around, or else the value itself. */
+export const signedIndex = (key: string, value: unknown): unknown => {
+  const number = isLargeInteger(value) ? Number(value.rawJSON) : value
+  if (typeof number !== 'number' || OTHER_KEYS.test(key)) return value
+  if (number < 2 ** 32 && number >= 2 ** 32 - MAX_UNDERFLOW) return number - 2 ** 32
+  if (number > 2 ** 64 || number < 2 ** 64 - MAX_UNDERFLOW) return value
+  const exact = BigInt(isLargeNumber(value) ? decimalOf(value.rawJSON) : number)
+  // A recorder that holds numbers as doubles rounds 2^64 - 1 up.
+  return Math.min(-1, Number(exact - 2n ** 64n))
 }
 
-/** Returns a parsed JSON value in which each index that has wrapped around is negative. */
-export const withSignedIndexes = (value: unknown, depth = MAX_DEPTH): unknown => {
-  if (typeof value === 'number') return signed(value)
-  if (depth === 0) return value
-  if (Array.isArray(value)) return value.map((item) => withSignedIndexes(item, depth - 1))
-  if (!isObject(value)) return value
+/** An event of etcd has no index deeper than this. */
+const MAX_DEPTH = 7
+
+/** Returns a parsed JSON value that has no opaque parts with `signedIndex` applied to each number. */
+export const withSignedIndexes = (value: unknown, key = '', depth = MAX_DEPTH): unknown => {
+  if (depth > 0 && Array.isArray(value))
+    return value.map((item) => withSignedIndexes(item, key, depth - 1))
+  if (depth === 0 || !isObject(value)) return signedIndex(key, value)
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [
-      key,
-      OTHER_KEYS.test(key) ? item : withSignedIndexes(item, depth - 1),
-    ]),
+    Object.entries(value).map(([name, item]) => [name, withSignedIndexes(item, name, depth - 1)]),
   )
 }

@@ -1,8 +1,8 @@
-/** Parses untrusted JSON and rejects duplicate keys. */
+/** Parses untrusted JSON without rounding integers, and rejects duplicate keys. */
 import * as E from 'fp-ts/lib/Either.js'
-import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
 import { syntaxErrorAt } from './JsonSyntax.ts'
+import { mayBeRounded, parseExactly } from './LargeNumbers.ts'
 
 const QUOTE = 0x22
 
@@ -18,24 +18,28 @@ const maxKeyCount = (json: string): number => {
 }
 
 /**
- * Counts the keys of all objects in a value. Iterates so that deep nesting cannot overflow the
- * stack.
+ * Counts the keys of all objects in a value, and looks for a number that may be rounded. Iterates so
+ * that deep nesting cannot overflow the stack.
  */
-const countKeys = (value: unknown): number => {
+const survey = (value: unknown) => {
   let keys = 0
+  let isRounded = mayBeRounded(value)
   const open = [value]
   while (open.length > 0) {
     const next = open.pop()
     if (Array.isArray(next)) {
-      for (const item of next) if (typeof item === 'object') open.push(item)
-    } else if (isObject(next))
+      for (const item of next)
+        if (typeof item === 'object') open.push(item)
+        else isRounded ||= mayBeRounded(item)
+    } else if (typeof next === 'object')
       for (const key in next) {
         keys++
-        const item = next[key]
+        const item: unknown = next[key as keyof object]
         if (typeof item === 'object') open.push(item)
+        else isRounded ||= mayBeRounded(item)
       }
   }
-  return keys
+  return { keys, isRounded }
 }
 
 /** Returns the index of the closing quote of the string that opens at `from`. */
@@ -106,8 +110,13 @@ const describeSyntaxError = (text: string): string => {
   return `invalid JSON: ${show(excerpt)} has an unexpected ${found} at column ${at + 1}`
 }
 
+/** A reviver overflows the stack on deeply nested input. No codec accepts such a value, so it may stay rounded. */
+const exactValue = (text: string, rounded: unknown): unknown =>
+  E.getOrElseW(() => rounded)(E.tryCatch(() => parseExactly(text), String))
+
 /**
- * Parses JSON. Returns an error message for invalid syntax or a duplicate key, for which JSON.parse
+ * Parses JSON. A number from 2^53 on keeps its digits, by a second pass that only such a text needs.
+ * Returns an error message for invalid syntax or a duplicate key, for which JSON.parse
  * would silently keep the last value. The search for duplicates is slow, so it runs only if `text`
  * may have more keys than the parsed value.
  *
@@ -119,8 +128,9 @@ export const parseJson = (
 ): E.Either<string, unknown> => {
   const value = jsonValue(text)
   if (value === undefined) return E.left(`${describeSyntaxError(text)}, expected ${expected}`)
-  const repeated = maxKeyCount(text) > countKeys(value) ? repeatedKey(text) : undefined
-  return repeated === undefined
-    ? E.right(value)
-    : E.left(`an object has the key ${show(repeated)} twice, expected unique keys`)
+  const { keys, isRounded } = survey(value)
+  const repeated = maxKeyCount(text) > keys ? repeatedKey(text) : undefined
+  if (repeated !== undefined)
+    return E.left(`an object has the key ${show(repeated)} twice, expected unique keys`)
+  return E.right(isRounded ? exactValue(text, value) : value)
 }

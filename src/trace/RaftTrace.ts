@@ -10,6 +10,7 @@ import type { Message } from '../raft/Message.ts'
 import type { ServerId as Id } from '../raft/Scalars.ts'
 import type { OptionName } from '../raft/Constants.ts'
 import { optionsNamed } from '../raft/Server.ts'
+import type { ClientId } from './ClientIds.ts'
 import {
   anyInteger,
   anything,
@@ -24,8 +25,10 @@ import {
   required,
   text,
 } from './Codec.ts'
+import type { LargeNumber } from './LargeNumbers.ts'
 import type { NumericConstants } from './NumericConstants.ts'
 import {
+  Client,
   Command,
   Integer,
   MAX_ITEMS,
@@ -52,7 +55,11 @@ export const isGenerated = ({ implementation }: TraceHeader): boolean =>
  * instead. If a line has several actions and one of them targets a server, such as AddServer, then
  * `j` belongs to that action.
  */
-export type ObservedArguments = Partial<Omit<Arguments, 'i' | 'm'>>
+export type ObservedArguments = Partial<Omit<Arguments, 'i' | 'm' | 'c'> & { readonly c: ClientId }>
+
+/** Returns the arguments that the core can take. Its client IDs are log indexes, so any other ID is left out. */
+export const coreArguments = ({ c, ...others }: ObservedArguments = {}): Partial<Arguments> =>
+  typeof c === 'number' ? { ...others, c } : others
 
 /** The entry of a committed membership change that the application has rejected. */
 export interface RejectedChange {
@@ -135,8 +142,8 @@ export interface TraceHeader extends Partial<NumericConstants> {
    * in the order in which they were sent.
    */
   readonly network?: 'unordered' | 'ordered'
-  /** A label of the run. It is rounded if it has more than 53 bits. */
-  readonly seed?: number
+  /** A label of the run. */
+  readonly seed?: number | LargeNumber
   /** The starting state of each server that does not start in Raft's initial state. */
   readonly initial?: Readonly<Record<Id, ObservedState>>
   /**
@@ -252,7 +259,7 @@ export const TraceLine = closed<TraceLine>(
         j: optional(ServerId),
         n: optional(Natural),
         v: optional(Command),
-        c: optional(Natural),
+        c: optional(Client),
         N: optional(Integer),
         newVoters: optional(list(ServerId, { unique: true })),
       }),

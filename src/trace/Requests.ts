@@ -52,7 +52,7 @@ export interface AppliedEntry {
   readonly skipped?: boolean
   /** The response for the entry's client. */
   readonly response?: unknown
-  /** The new value of every key that the command changed. Each key starts with the value null. */
+  /** The new value of every key that the command changed. A key that was never written has one value, which need not be null. */
   readonly writes?: Readonly<Record<string, unknown>>
 }
 

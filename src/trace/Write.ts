@@ -40,6 +40,7 @@ const inOrder = (form: Form, value: unknown): unknown => {
       )
     case 'Integer':
     case 'String':
+    case 'ClientId':
     case 'Boolean':
     case 'Constant':
     case 'Name':

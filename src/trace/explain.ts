@@ -6,7 +6,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import { match } from 'ts-pattern'
 import type { Codec, CodecError, Form } from './Codec.ts'
-import { withSignedIndexes } from './ImpossibleValues.ts'
+import { signedIndex } from './ImpossibleValues.ts'
+import { isLargeNumber } from './LargeNumbers.ts'
+import { normalize, type ReadInteger } from './normalize.ts'
 
 const MAX_SHOWN_LENGTH = 40
 
@@ -15,7 +17,7 @@ const MAX_SHOWN_LENGTH = 40
  * overflow the stack.
  */
 const limitDepth = (value: unknown, levels = MAX_SHOWN_LENGTH): unknown => {
-  if (typeof value !== 'object' || value === null) return value
+  if (typeof value !== 'object' || value === null || isLargeNumber(value)) return value
   if (levels === 0) return null
   return Array.isArray(value)
     ? value.map((item: unknown) => limitDepth(item, levels - 1))
@@ -127,7 +129,7 @@ const advice = (error: CodecError, form: Form): string =>
     .exhaustive()
 
 /**
- * Validates a parsed JSON value. Returns the value, or a message that describes the first error and
+ * Validates a parsed JSON value. Returns the value with canonical client IDs, or a message that describes the first error and
  * how to fix it.
  *
  * @param subject names the root value in the message, such as `the line`
@@ -135,8 +137,11 @@ const advice = (error: CodecError, form: Form): string =>
 export const decodeValue = <A>(
   codec: Codec<A>,
   subject: string,
-  value: unknown,
+  given: unknown,
+  readInteger?: ReadInteger,
 ): E.Either<string, A> => {
+  if (codec.is(given)) return E.right(given)
+  const value = normalize(codec.form, given, readInteger)
   if (codec.is(value)) return E.right(value)
   const result = codec.validate(value, [{ key: '', type: codec }])
   const errors = E.isLeft(result) ? result.left : []
@@ -145,5 +150,5 @@ export const decodeValue = <A>(
 }
 
 /** Like `decodeValue`, but for values that a server reports, whose indexes may have wrapped around. */
-export const decodeReported: typeof decodeValue = (codec, subject, value) =>
-  codec.is(value) ? E.right(value) : decodeValue(codec, subject, withSignedIndexes(value))
+export const decodeReported = <A>(codec: Codec<A>, subject: string, value: unknown) =>
+  decodeValue(codec, subject, value, signedIndex)

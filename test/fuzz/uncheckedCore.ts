@@ -1,4 +1,5 @@
 /** Runs schedules on the core without checking its steps, which is fast enough for many recoveries. */
+import { coreArguments } from '../../src/trace/RaftTrace.ts'
 import { isNone, isSome, none } from 'fp-ts/lib/Option.js'
 import type { Inputs, ScheduleView } from '../../src/fuzz/Schedule.ts'
 import { createTranscript, headerOf } from '../../src/fuzz/Transcript.ts'
@@ -23,7 +24,7 @@ export const uncheckedCore = (cluster: InitRequest, rules: Rules = {}) => {
   const transcript = createTranscript(headerOf(cluster), { ready: true, does: [] })
   const attempt = ({ server, action, args, received }: AdapterInput, by: Rules) => {
     const m = received?.note as Message | undefined
-    const label = bind(action, { i: server, ...args, ...(m && { m }) })
+    const label = bind(action, { i: server, ...coreArguments(args), ...(m && { m }) })
     return label === undefined ? none : runRule(constants, serverOf(server), label, by)
   }
   const statusOf = (s: Server): ElectionView => ({

@@ -2,6 +2,7 @@
  * Converts traces into a TLA+ module, so that TLC can validate them with spec/TraceRaft.tla. The
  * TLC version in use cannot read JSON, so each line becomes a record literal of its logged fields.
  */
+import type { ClientId } from '../../src/trace/ClientIds.ts'
 import { constantsSection } from '../../src/mapping/ModelConstants.ts'
 import { observedRanges, sessionRequestsIn } from '../../src/check/observed/Commands.ts'
 import { withImpliedFields } from '../../src/check/observed/ImpliedFields.ts'
@@ -91,7 +92,7 @@ const lostBefore = (header: TraceHeader, line: TraceLine): readonly Field[] => {
 }
 
 /** Returns the session requests that the line may carry, as [clientId, sequenceNum, command]. */
-const requestsOf = (observed: TraceLine): readonly (readonly [number, number, string])[] => {
+const requestsOf = (observed: TraceLine): readonly (readonly [ClientId, number, string])[] => {
   const { c, n, v } = observed.args ?? {}
   if (c !== undefined && n !== undefined && v !== undefined) return [[c, n, v]]
   const shown = observedRanges(observed, undefined).flatMap(({ entries }) => entries)

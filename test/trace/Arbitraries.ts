@@ -25,6 +25,8 @@ export const accepted = (form: Form): fc.Arbitrary<unknown> => {
       )
     case 'String':
       return fc.oneof(fc.constantFrom(...IDS), fc.string({ minLength: form.min, unit: 'binary' }))
+    case 'ClientId':
+      return fc.oneof(fc.nat(9), fc.nat(form.maxIndex), fc.uuid())
     case 'Boolean':
       return fc.boolean()
     case 'Constant':

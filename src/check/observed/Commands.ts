@@ -1,4 +1,5 @@
 /** Extracts the client commands that appear in a trace line, along with their log positions. */
+import type { ClientId } from '../../trace/ClientIds.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 
@@ -75,7 +76,7 @@ export const observedEntryValues = (
 
 /** A client session request whose fields all appear in a trace line. */
 export interface ObservedSessionRequest {
-  readonly clientId: number
+  readonly clientId: ClientId
   readonly sequenceNum: number
   readonly value: string
 }

@@ -117,7 +117,7 @@ export const inferMatchIndex = (step: PartialStep, m: FunctionValue): PartialSte
 }
 
 const forget = (step: PartialStep, name: SafeDeviation, n: number, applied: number) =>
-  take(step, name, 'ForgetCommitIndex', step.server, n, applied, replayed(step, applied))
+  take(step, name, 'ForgetCommitIndex', step.server, n, applied, step.view.machine)
 
 /** Replaces an AdvanceCommitIndex to `n` that is not enabled. */
 export const commitOtherwise = (step: PartialStep, n: number): PartialStep | undefined => {
@@ -279,10 +279,11 @@ export const repairLog = (
   return repaired && crashed ? withWritesDone(repaired) : repaired
 }
 
-const snapshotAt = (step: PartialStep, n: number) =>
-  n > lastIncluded(step.view) && n <= step.view.lastApplied
-    ? take(step, 'snapshot-taken-freely', 'SnapshotAt', step.server, n, replayed(step, n))
-    : undefined
+const snapshotAt = (step: PartialStep, n: number) => {
+  const { context, server, view } = step
+  if (n <= lastIncluded(view) || n > view.lastApplied) return undefined
+  return take(step, 'snapshot-taken-freely', 'SnapshotAt', server, n, replayed(context, view, n))
+}
 
 /** Applies the entries through index `n`. Returns undefined unless they are committed. */
 const applyThrough = (start: PartialStep, n: number): PartialStep | undefined => {

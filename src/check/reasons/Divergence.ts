@@ -241,11 +241,11 @@ export const reasonsFor = (
 
 /**
  * Returns a server's variables as name-value pairs in TLA+ syntax. `stored` holds entire logs, so
- * it is summarized as `durableIndex`.
+ * it is summarized as `durableIndex`. `machine` is left out, because only a snapshot has a current one.
  */
 export const showView = (view: ServerView): readonly (readonly [string, string])[] => [
   ...serverVariables
-    .filter((name) => name !== 'stored')
+    .filter((name) => name !== 'stored' && name !== 'machine')
     .map((name): readonly [string, string] => [name, showValue(view[name])]),
   ...(view.stored.length === 0 ? [] : [['durableIndex', `${durableIndex(view)}`] as const]),
 ]

@@ -1,6 +1,4 @@
 /** The moves that apply committed entries, and that take a snapshot of them. */
-import { type FunctionValue, prefix } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import { everyIndex, hiddenIndexes, indexesToTry, isLargeBatch } from './Batches.ts'
@@ -37,48 +35,17 @@ export const applyEntries: SearchMove = (search, start) => {
   return applyUpTo(search, first, goal)
 }
 
-/** Returns the state machine after the committed entries through `index`, without charging the budget. */
-const machineAt = (
-  { context, i, machines }: LineSearch,
-  node: SearchNode,
-  index: number,
-): Value => {
-  const { machine, lastApplied, log } = node.view
-  const covered = lastIncluded(node.view)
-  const ids = [machine as FunctionValue, prefix(log, index - covered)].map(({ id }) => id)
-  const key = [...ids, covered, lastApplied].join()
-  const known = machines.get(key)
-  if (known !== undefined) return known
-  let { state } = node
-  for (let k = lastApplied; k < index; k++)
-    state = context.run('ApplyEntry', [i], state)?.state ?? state
-  const after = context.viewOf(state, i).machine
-  machines.set(key, after)
-  return after
-}
-
 /**
  * Applies the remaining entries through index `goal`, from a node that has just applied an entry.
  *
  * A restarted server reapplies its entire log, so only the last ApplyEntry is evaluated. This is
- * sound because the action is enabled whenever lastApplied < commitIndex, and the checker does not
- * execute commands. With ClientSessions, each entry can update the session table, so all are
- * evaluated.
+ * sound because the action is enabled whenever lastApplied < commitIndex, and the checker neither
+ * executes commands nor updates sessions when it applies an entry.
  */
-const applyUpTo = (search: LineSearch, first: SearchNode, goal: number): readonly SearchNode[] => {
-  if (goal <= first.view.lastApplied) return [first]
-  if (!search.context.options.ClientSessions)
-    return attempt(search, search.context.assign(first, { lastApplied: goal - 1 }), 'ApplyEntry')
-  if (isLargeBatch(search, goal - first.view.lastApplied)) {
-    const lastApplied = Math.min(goal - 1, first.view.commitIndex)
-    const machine = machineAt(search, first, lastApplied)
-    return attempt(search, search.context.assign(first, { lastApplied, machine }), 'ApplyEntry')
-  }
-  let reached: readonly SearchNode[] = [first]
-  for (let index = first.view.lastApplied; index < goal && reached.length > 0; index++)
-    reached = chain(reached, (node) => attempt(search, node, 'ApplyEntry'))
-  return reached
-}
+const applyUpTo = (search: LineSearch, first: SearchNode, goal: number): readonly SearchNode[] =>
+  goal <= first.view.lastApplied
+    ? [first]
+    : attempt(search, search.context.assign(first, { lastApplied: goal - 1 }), 'ApplyEntry')
 
 /**
  * Returns the possible last indexes of a new snapshot: the logged one, or else every index that the

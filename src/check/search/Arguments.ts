@@ -1,4 +1,5 @@
 /** Chooses the arguments of an action: the values that the line logs, or else every possible value. */
+import { clientValue } from '../../mapping/Sessions.ts'
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedArguments } from '../../trace/RaftTrace.ts'
@@ -47,8 +48,9 @@ function* serverSets({ interner, servers }: Vocabulary): Iterable<Value> {
 /** Returns the logged number, or else every number from zero through the server's last log index. */
 const possibleNumbers =
   (parameter: 'c' | 'n' | 'N'): PossibleValues =>
-  ({ line }, { view }) => {
+  ({ context, line }, { view }) => {
     const logged = line.args?.[parameter]
+    if (typeof logged === 'string') return [clientValue(context.vocabulary.interner, logged)]
     return logged === undefined ? Array(lastIndex(view) + 1).keys() : [logged]
   }
 

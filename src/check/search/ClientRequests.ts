@@ -1,4 +1,5 @@
 /** The moves that append the commands of clients to a leader's log. */
+import { clientValue } from '../../mapping/Sessions.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import {
   commandOf,
@@ -122,7 +123,7 @@ export const sessionRequest: SearchMove = (search, node) =>
       search,
       node,
       'SessionRequest',
-      clientId,
+      clientValue(search.context.vocabulary.interner, clientId),
       sequenceNum,
       search.context.vocabulary.command(value),
     ),

@@ -87,13 +87,6 @@ const possibleCommitIndexes = (
     : [declared.commitIndex]
 }
 
-/** Applies the first `count` entries, which rebuilds the client sessions from the log. */
-const applied = ({ spec }: CheckerState, i: Value, start: State, count: number): State => {
-  let state = start
-  for (let k = 0; k < count; k++) state = spec.action('ApplyEntry').run([i], state)[0] ?? state
-  return state
-}
-
 /**
  * Returns the value of `stored`: the durable log, followed by the log after each pending write.
  * Each pending write adds one entry.
@@ -129,16 +122,15 @@ const statesOf = (
       options.AsynchronousStorage ? storedStates(log, start.durableIndex - covered) : [],
     ),
     snapshot: snapshotAt(vocabulary, start, view.snapshot as FunctionValue),
-    lastApplied: options.ClientSessions ? 0 : lastApplied,
+    lastApplied,
   })
   const transferred =
     options.LeadershipTransfer && start.role === 'Candidate' ? [false, true] : [false]
   return possibleVotes(context, i, start).flatMap((votedFor) =>
     possibleCommitIndexes(limits.states, start).flatMap((commitIndex) =>
-      transferred.map((leadershipTransfer) => {
-        const state = context.put(common, i, { votedFor, commitIndex, leadershipTransfer })
-        return options.ClientSessions ? applied(checkerState, i, state, lastApplied) : state
-      }),
+      transferred.map((leadershipTransfer) =>
+        context.put(common, i, { votedFor, commitIndex, leadershipTransfer }),
+      ),
     ),
   )
 }

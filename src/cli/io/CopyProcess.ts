@@ -1,6 +1,7 @@
 /** Runs another copy of this program, so that a command can use several cores. */
 import { spawn } from 'node:child_process'
 import { HAS_PROCESS_GROUPS, killGroup, killOnExit, spawnAdapter } from './AdapterProcess.ts'
+import { messageOf, postCloned } from './Cloning.ts'
 import type { Io } from './Io.ts'
 
 /** The arguments with which Node started this program. A standalone executable is its own script. */
@@ -28,7 +29,7 @@ export const startCopy: Io['startCopy'] = (args, onMessage) => {
   let groups: readonly number[] = []
   child.on('message', (posted: FromCopy) => {
     if ('groups' in posted) groups = posted.groups
-    else onMessage(posted.message)
+    else onMessage(messageOf(posted.message))
   })
   const exited = new Promise<void>((resolve) => {
     child.on('error', () => resolve()).on('close', () => resolve())
@@ -37,7 +38,7 @@ export const startCopy: Io['startCopy'] = (args, onMessage) => {
     if (child.connected) child.send(posted, ignoreFailure)
   }
   return {
-    send: (message) => post({ message }),
+    send: (given) => postCloned((message) => post({ message }), given),
     // After `child.disconnect()`, Node would never emit `close`.
     disconnect: () => post({}),
     exited: exited.then(() => {
@@ -51,12 +52,12 @@ export const joinParent: Io['joinParent'] = (onMessage) => {
   const post = (posted: FromCopy): void => void process.send?.(posted, ignoreFailure)
   const groups = new Set<number>()
   process.on('message', (posted: { readonly message?: unknown }) => {
-    if ('message' in posted) onMessage(posted.message)
+    if ('message' in posted) onMessage(messageOf(posted.message))
     // Node throws if the channel closes while it delivers the messages that arrived during start-up.
     else setImmediate(() => process.connected && process.disconnect?.())
   })
   return {
-    send: (message) => post({ message }),
+    send: (given) => postCloned((message) => post({ message }), given),
     spawnAdapter: (command, maxLineLength) =>
       spawnAdapter(command, maxLineLength, (child) => {
         const { pid } = child

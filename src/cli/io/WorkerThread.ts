@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os'
 import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 import { heapUse, memoryMegabytes } from './heapUse.ts'
+import { messageOf } from './Cloning.ts'
 import type { Io } from './Io.ts'
 
 const MAX_HEAP_MB = 512
@@ -28,7 +29,7 @@ export const workerStarter =
       workerData,
       resourceLimits: { maxOldGenerationSizeMb: heapMb },
     })
-    worker.on('message', onMessage)
+    worker.on('message', (posted) => onMessage(messageOf(posted)))
     // The main thread repeats a failed worker's run, and reports the error if it happens again.
     worker.on('error', () => undefined)
     return {

@@ -9,6 +9,7 @@ import { constantsOf } from '../../raft/Server.ts'
 import { isServerId } from '../../raft/Validation.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
+  coreArguments,
   isGenerated,
   SPECIFICATION,
   type TraceHeader,
@@ -78,14 +79,14 @@ export const labelFor = (
   line: TraceLine,
   findSent: (logged: ObservedMessage) => Message | undefined,
 ): E.Either<string, Label> => {
-  const { server: i, action, args = {}, message } = line
+  const { server: i, action, args, message } = line
   if (action === undefined) return E.left('the line does not name exactly one "action"')
   const problem = findLineProblem(constants, line)
   if (problem !== undefined) return E.left(problem)
   const m = message && findSent(message)
   if (message !== undefined && m?.dest !== i)
     return E.left(`no earlier line sends this "message" to ${i}`)
-  const label = bind(action, { ...args, i, ...(m && { m }) })
+  const label = bind(action, { ...coreArguments(args), i, ...(m && { m }) })
   const needed = actions[action].parameters
     .filter((name) => name !== 'i')
     .map((name) => (name === 'm' ? '"message"' : `args.${name}`))

@@ -152,7 +152,7 @@ const argumentsOf = (chooser: Chooser, server: ServerId, action: ActionName): Ob
   const { commitIndex = 0, nextIndex = {}, log = [], snapshot } = reportedState(view, server)
   const j =
     rng.oneOf(view.servers.filter((id) => id !== server || action === 'RemoveServer')) ?? server
-  const given: Required<ObservedArguments> = {
+  const given: Required<ObservedArguments> & { readonly c: number } = {
     j,
     n: 1 + rng.below(2),
     v: chooser.nextCommand(),

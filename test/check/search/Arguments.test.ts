@@ -46,7 +46,7 @@ const others = ({ args = {} }: TraceLine, servers: readonly string[]): ObservedA
   const { j, n = 0, c = 0, N = 0, newVoters } = args
   const other = servers.find((id) => id !== j) ?? ''
   const otherVoters = newVoters?.length === servers.length ? servers.slice(1) : servers
-  return { j: other, n: n + 1, v: 'other', c: c + 1, N: N + 1, newVoters: otherVoters }
+  return { j: other, n: n + 1, v: 'other', c: Number(c) + 1, N: N + 1, newVoters: otherVoters }
 }
 
 // For each action, this takes the shortest generated trace that ends in it.

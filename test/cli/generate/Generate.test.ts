@@ -297,7 +297,10 @@ test('session requests come mostly from registered clients, and include retries'
     )
     const log = parse(stdout).lines.flatMap(({ state }) => state?.logTail?.entries ?? [])
     const registered = log
-      .filter(({ clientId = 0 }, k) => clientId <= k && log[clientId - 1]?.registration === true)
+      .filter(
+        ({ clientId = 0 }, k) =>
+          Number(clientId) <= k && log[Number(clientId) - 1]?.registration === true,
+      )
       .map(({ clientId, sequenceNum, value }) => JSON.stringify([clientId, sequenceNum, value]))
     total.requests += log.filter(({ clientId }) => clientId !== undefined).length
     total.registered += registered.length
