@@ -5,7 +5,7 @@ import { field, numberAt, termAt } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import type { SafeDeviation } from './Deviations.ts'
 import { asArgument, type LeaderState, pastFollower } from './History.ts'
-import { type ActionOutcome, hasRole, type PartialStep, take, viewAtStart } from './Step.ts'
+import { type ActionOutcome, hasRole, named, type PartialStep, take, viewAtStart } from './Step.ts'
 
 /** Returns true if a server with asynchronous storage acknowledges entries in a term that it has left. */
 export const isLateAcknowledgment = ({ context, view }: PartialStep, m: FunctionValue): boolean =>
@@ -78,4 +78,15 @@ export const completePartOfWrite = (
   if (n >= durableIndex(completed.view)) return undefined
   const partly = take(step, 'write-partly-completed', 'CompletePartOfWrite', step.server, n)
   return partly?.view.stored === step.view.stored ? undefined : partly
+}
+
+/** Completes a part of a write whose entries a snapshot has made durable in the meantime, which changes nothing. */
+export const completeCoveredPart = (step: PartialStep): PartialStep | undefined => {
+  const { context, line, view, state } = step
+  const listed = namesOf(line).filter((name) => name === 'CompleteWrite').length
+  // The search completes writes until none is left, and would repeat this step forever.
+  let left = Math.min(listed, context.coveredWrites.get(line.server) ?? 0)
+  for (let earlier = step.last; earlier?.state === state; earlier = earlier.before) left--
+  if (left <= 0 || durableIndex(view) > lastIncluded(view)) return undefined
+  return named(step, 'write-partly-completed')
 }

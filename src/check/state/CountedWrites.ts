@@ -6,7 +6,7 @@
 import type { State } from '../../tla/Tla.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { durableLengthAt, firstPosition, storedFrom } from '../observed/PendingWrites.ts'
-import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
+import { durableIndex, lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 import type { CheckContext } from '../search/CheckContext.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
@@ -37,6 +37,20 @@ export const recordCounted = (
   } as const
   if (counted <= commitIndex && sent.has(vocabulary.withDefaults(response))) return
   terms.recordCounted(j, term, counted)
+}
+
+/** Counts the unwritten entries that a snapshot covers. Each can still have a sync, until a later entry is written. */
+export const recordCovered = (context: CheckContext, line: TraceLine, node: SearchNode): void => {
+  const [before, after] = [context.viewOf(node.start, node.server), node.view]
+  let count = context.coveredWrites.get(line.server) ?? 0
+  // An installed snapshot also covers entries that the server never had.
+  const end = lastIndex(node.actions.includes('HandleInstallSnapshotRequest') ? before : after)
+  if (lastIncluded(after) > lastIncluded(before))
+    count += Math.max(0, end - durableIndex(before) - (lastIndex(after) - durableIndex(after)))
+  count -= namesOf(line).filter((name) => name === 'CompleteWrite').length
+  const isOver =
+    count <= 0 || node.actions.includes('Restart') || durableIndex(after) > lastIncluded(after)
+  context.undo.set(context.coveredWrites, line.server, isOver ? undefined : count)
 }
 
 /** Completes the writes that a leader has counted, if the line shows what is durable or restarts its server. */
