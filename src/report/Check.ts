@@ -90,7 +90,6 @@ export const sectionsOf = (
       isUnsafe: violation !== undefined,
       loggingMistake: checked.loggingMistake,
       undeclaredOption: isEtcdLog(checked.header) ? undefined : checked.undeclaredOption,
-      mayBeMisplaced: checked.mayBeMisplaced,
       locate: (at) => locate(checked.run, at),
     })
   // A failing deviation gives the next step for both sections.
@@ -188,7 +187,7 @@ export const notesByKind = ({
     reorderedAt === undefined || header.order === 'per-server'
       ? []
       : [
-          `Line ${reorderedAt.line} depends on a later line of another server, so the file was checked as one file per server.`,
+          `Line ${reorderedAt.line} depends on a later line of another server, so the lines were checked in another order.`,
         ],
     before === 0
       ? []

@@ -117,8 +117,7 @@ const findRepeats = (runs: readonly ReportedRun[]): ReadonlySet<ReportedRun> => 
   const repeats = new Set<ReportedRun>()
   for (const run of runs.filter(({ verdict }) => verdict === 'failed')) {
     const key = findingsKey(run)
-    const hasOwnAdvice =
-      run.progress.warnings.length > 0 || (run.undeclaredOption ?? run.mayBeMisplaced) !== undefined
+    const hasOwnAdvice = run.progress.warnings.length > 0 || run.undeclaredOption !== undefined
     if (seen.has(key) && !hasOwnAdvice) repeats.add(run)
     seen.add(key)
   }

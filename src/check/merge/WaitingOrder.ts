@@ -1,9 +1,9 @@
 /**
- * Reorders the lines of a shared file as little as possible: a line that does not match waits, along with its
- * server's later lines, until it does. Lines that name no message match in so many orders that backtracking
- * (`Merge.ts`) takes far longer.
+ * Reorders the lines of a shared file as little as possible. Lines that name no message match in so many orders
+ * that backtracking (`Merge.ts`) takes far longer.
  */
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
 
 /** The number of lines that can wait at once. */
 export const MAX_WAITING_LINES = 10_000
@@ -15,52 +15,62 @@ const SILENT_WAIT = 32
 const EAGER_WAIT = 8
 
 interface WaitingLine extends NumberedLine {
+  /** The line as it was logged, without the unchanged variables. */
+  readonly logged: NumberedLine
   /** True if the line may receive a response without showing it. It would match too early, so it waits for a while. */
   readonly isSilent: boolean
-  /** True if no earlier line of the file can have sent the line's message. */
-  readonly isUnsent: boolean
-}
-
-interface Waiting<Line extends WaitingLine> {
-  readonly next: Line
   /** The number of lines that have passed it. */
   waited: number
 }
 
-const isDue = ({ waited, next }: Waiting<WaitingLine>): boolean =>
-  waited >= (next.isSilent ? SILENT_WAIT : 0) &&
+const isDue = ({ waited, isSilent }: WaitingLine): boolean =>
+  waited >= (isSilent ? SILENT_WAIT : 0) &&
   (waited < EAGER_WAIT || Number.isInteger(Math.log2(waited)))
 
-/**
- * Yields the lines in the new order. The caller must check each one before it takes the next. If no server's
- * next line matches, the earliest one that lacks no message comes first, because it may send another's message.
- *
- * @param read returns the next line of the file
- */
-export async function* inWaitingOrder<Line extends WaitingLine>(
-  read: () => Promise<Line | undefined>,
-  matches: (line: Line) => boolean,
-): AsyncGenerator<Line, void> {
-  const queues = new Map<string, Waiting<Line>[]>()
+/** The next line of each server, in the order of the file. */
+export type NextLines = readonly WaitingLine[]
+
+type LineTest = (line: TraceLine) => boolean
+
+/** Makes each line wait until it matches. If none does, one that lacks no message may still send another's. */
+export const firstMatching = (heads: NextLines, matches: LineTest, isSent: LineTest) =>
+  [...heads.filter(isDue), ...heads.filter((each) => !isDue(each))].find(({ line }) =>
+    matches(line),
+  ) ?? heads.find(({ line }) => isSent(line))
+
+/** Moves a sender's lines up to the receive. A logger writes late rather than early, so the receiver keeps its place. */
+export const senderFirst = (heads: NextLines, isSent: LineTest, isSurplus: LineTest) => {
+  const waiting = new Set(heads.slice(0, 1))
+  for (const head of waiting) {
+    if (!isSurplus(head.line) && isSent(head.line)) return head
+    const source = head.line.message?.source
+    for (const other of heads)
+      if (source === undefined || source === other.line.server) waiting.add(other)
+  }
+  // No sender can go on, so a surplus message was a duplicate.
+  return [...waiting].find(({ line }) => isSent(line))
+}
+
+/** Yields the lines that `read` returns in a new order. The caller must check each one before it takes the next. */
+export async function* inWaitingOrder(
+  read: () => Promise<WaitingLine | undefined>,
+  choose: (heads: NextLines) => WaitingLine | undefined,
+): AsyncGenerator<WaitingLine, void> {
+  const queues = new Map<string, WaitingLine[]>()
   for (let size = 0; ; size--) {
     for (let next; size < MAX_WAITING_LINES && (next = await read()) !== undefined; size++) {
       const { server } = next.line
       const queue = queues.get(server) ?? []
-      queue.push({ next, waited: 0 })
+      queue.push(next)
       queues.set(server, queue)
     }
     const heads = [...queues.values()]
       .flatMap((queue) => queue.slice(0, 1))
-      .sort((a, b) => a.next.number - b.next.number)
-    const [earliest] = heads
-    if (earliest === undefined) return
-    const inTurn = [...heads.filter(isDue), ...heads.filter((each) => !isDue(each))]
-    const head =
-      inTurn.find(({ next }) => matches(next)) ??
-      heads.find(({ next }) => !next.isUnsent) ??
-      earliest
+      .sort((a, b) => a.number - b.number)
+    const head = choose(heads) ?? heads[0]
+    if (head === undefined) return
     for (const passed of heads.slice(0, heads.indexOf(head))) passed.waited++
-    queues.get(head.next.line.server)?.shift()
-    yield head.next
+    queues.get(head.line.server)?.shift()
+    yield head
   }
 }

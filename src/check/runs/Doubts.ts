@@ -8,23 +8,9 @@ import {
 } from '../ConformanceResult.ts'
 import { firstViolation } from '../Verdict.ts'
 import type { ReadingResults } from './checkReadings.ts'
+import { findingsOf } from './MonitorPass.ts'
 import { missingLines } from './Obstacles.ts'
 import type { Survey } from './Survey.ts'
-
-/** Makes a result inconclusive for lack of `missing`, if a violation is suspected and no other is certain. */
-const withSuspected = (
-  result: SafetyResult,
-  suspectedViolation: SafetyViolation | undefined,
-  missing: string,
-): SafetyResult =>
-  suspectedViolation === undefined
-    ? result
-    : {
-        ...result,
-        safety: result.violations.length > 0 ? result.safety : 'inconclusive',
-        missing,
-        suspectedViolation,
-      }
 
 /**
  * Ends a result at the first failing deviation that the doubt covers. The result is inconclusive unless a
@@ -55,47 +41,46 @@ const withDoubt = (
   }
 }
 
-/** Returns the fields that would settle the order of lines, as the object of "Log ...". */
-const orderFields = ({ logsMessages, logsSends, run }: Survey): string => {
+/** Returns what would settle the order of lines, as the object of "Log ...". */
+const orderFields = ({ logsMessages, logsSends, run }: Survey, isDisproved: boolean): string => {
+  if (isDisproved) return `the lines in ${run.header.order ?? 'causal'} order`
   const fields = [...(logsMessages ? [] : ['"message"']), ...(logsSends ? [] : ['"sent"'])]
   const order = ', or declare "order":"causal" if the lines are in order and "per-server" if not'
-  return fields.join(' and ') + (run.header.order === undefined ? order : '')
+  return (fields.join(' and ') || 'every field of each message') + (run.header.order ? '' : order)
 }
 
-const safetyOf = (
-  survey: Survey,
-  { asWritten, examined, misplaced, reordered }: ReadingResults,
-) => {
-  const inFileOrder = asWritten.safety
-  if (reordered !== undefined) {
-    const isAvoided = ({ message }: SafetyViolation): boolean =>
-      reordered.safety.violations.every((each) => each.message !== message)
-    const suspected = firstViolation(
-      { violations: inFileOrder.violations.filter(isAvoided) },
-      survey.policy,
-    )
-    return withSuspected(reordered.safety, suspected, orderFields(survey))
+/** Suspects the most serious finding that has vanished in another order, unless the monitor has its own suspicion. */
+export const safetyOf = (survey: Survey, outcome: ReadingResults): SafetyResult => {
+  const { asWritten, examined, misplaced, moved = examined, reordered } = outcome
+  const { safety } = reordered ?? examined
+  // Moving a send up restores causal order, but does not show that a read was fresh in real time.
+  const isUnrefuted = ({ assumptions }: SafetyViolation): boolean =>
+    misplaced ? assumptions.includes('real-time') : reordered !== undefined
+  const violations = findingsOf(moved.safety)
+    .concat(findingsOf(asWritten.safety).filter(isUnrefuted))
+    .filter(({ message }) => safety.violations.every((each) => each.message !== message))
+  const suspectedViolation = firstViolation({ violations }, survey.policy)
+  if (suspectedViolation === undefined || safety.suspectedViolation !== undefined) return safety
+  return {
+    ...safety,
+    safety: safety.violations.length > 0 ? safety.safety : 'inconclusive',
+    missing: orderFields(survey, misplaced !== undefined),
+    suspectedViolation,
   }
-  // One misplaced line disproves a declared real-time order, but does not show that a read was fresh.
-  const staleRead = inFileOrder.violations.find(
-    ({ rule, assumptions }) => rule === 'ReadFreshness' && assumptions.includes('real-time'),
-  )
-  return withSuspected(examined.safety, misplaced && staleRead, 'the lines in real-time order')
 }
 
-const conformanceOf = (survey: Survey, { asWritten, examined, reordered }: ReadingResults) => {
+/** Returns the result of the search with the doubts that concern it, or undefined if only the monitor ran. */
+export const conformanceOf = (survey: Survey, outcome: ReadingResults) => {
+  const { asWritten, examined, misplaced, reordered } = outcome
   const { run, searched, obstacle } = examined
-  const order =
-    reordered === examined
-      ? undefined
-      : reordered && {
-          line: 1,
-          reason: 'the lines may be out of order, and this one matches in another order',
-          remedy: `log ${orderFields(survey)}`,
-        }
+  const order = {
+    line: 1,
+    reason: 'the lines may be out of order, and this one may match in another order',
+    remedy: `log ${orderFields(survey, misplaced !== undefined)}`,
+  }
   const doubts = [
     missingLines(run.header, asWritten.skipped) ?? survey.obstacle ?? obstacle,
-    order,
+    reordered && reordered !== examined ? order : undefined,
     searched?.omission,
   ].filter((doubt) => doubt !== undefined)
   const isOrdered = run.files.length === 1 && run.header.order !== 'per-server'
@@ -108,12 +93,3 @@ const conformanceOf = (survey: Survey, { asWritten, examined, reordered }: Readi
     )
   )
 }
-
-/** Returns the two results of a run, each with the doubts that concern it. */
-export const resultsOf = (
-  survey: Survey,
-  outcome: ReadingResults,
-): { readonly safety: SafetyResult; readonly conformance: ConformanceResult | undefined } => ({
-  safety: safetyOf(survey, outcome),
-  conformance: conformanceOf(survey, outcome),
-})

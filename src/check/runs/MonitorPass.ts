@@ -49,6 +49,10 @@ export interface MonitorPass extends Pick<SafetyMonitor, 'pick'> {
 export const reliesOnOrder = ({ assumptions }: SafetyViolation): boolean =>
   assumptions.includes('causal') || assumptions.includes('real-time')
 
+/** Returns the violations, followed by the one that the monitor suspects. */
+export const findingsOf = ({ violations, suspectedViolation }: SafetyResult) =>
+  violations.concat(suspectedViolation ?? [])
+
 export const orderOf = ({ header, files }: RunFiles): LineOrder =>
   files.length > 1 ? 'per-server' : (header.order ?? 'causal')
 

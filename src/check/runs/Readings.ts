@@ -1,30 +1,17 @@
-/** Lists the ways in which a trace can be read, other than as it is written. */
+/** Lists the options with which a trace can be read, although nothing shows them. They change only the advice. */
 import type { OptionName } from '../../raft/Constants.ts'
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { OPTIONS, type TraceHeader } from '../../trace/RaftTrace.ts'
 import { checkInitialStates } from '../../trace/Read.ts'
 import { DISABLED_BY_NO_VARIABLE, type SymptomPattern } from '../deviations/Symptoms.ts'
-import { type Survey, withIdleDefaults } from './Survey.ts'
+import { withIdleDefaults } from './Survey.ts'
 
 export interface OptionReading {
-  readonly _tag: 'WithOption'
   readonly option: OptionName
   /** The run's header with that option, and with the options that it requires. */
   readonly header: TraceHeader
   readonly symptoms: readonly SymptomPattern[]
 }
-
-export type Reading =
-  /** With `safetyOnly`, the search reads a shared file as it is written, up to a violation. */
-  | { readonly _tag: 'Searched' }
-  /** Each line of a shared file waits until it matches. This supplies the evidence about the file's order. */
-  | { readonly _tag: 'Waiting' }
-  /** A shared file is read as one file per server, because it is known to be out of order. */
-  | { readonly _tag: 'PerServer' }
-  /** A shared file is read in its own order to the end, because no other order has replaced it. */
-  | { readonly _tag: 'FileOrder' }
-  /** The servers have an option that nothing shows. This changes only the advice, never the verdict. */
-  | OptionReading
 
 const IGNORED: readonly SymptomPattern[] = ['message-ignored', 'higher-term-ignored']
 
@@ -60,7 +47,8 @@ const isRuledOut = ({ membership }: TraceHeader, option: OptionName): boolean =>
   (option === 'ConfigurationAppliedLate' && membership === 'on-append') ||
   (option === 'SingleServerChanges' && membership === 'fixed')
 
-const optionReadings = (given: TraceHeader): readonly OptionReading[] => {
+/** Returns the readings in the order in which they are tried. */
+export const optionReadings = (given: TraceHeader): readonly OptionReading[] => {
   const { options = [] } = given
   return OPTIONS.flatMap((option) => {
     const symptoms = SYMPTOMS[option]
@@ -71,14 +59,6 @@ const optionReadings = (given: TraceHeader): readonly OptionReading[] => {
       options: [...new Set([...options, ...required, option])],
     }
     const error = findOptionConflict(header.options) ?? checkInitialStates(header)
-    return error === undefined ? [{ _tag: 'WithOption', option, header, symptoms } as const] : []
+    return error === undefined ? [{ option, header, symptoms }] : []
   })
 }
-
-const ORDERS = ['Searched', 'Waiting', 'PerServer', 'FileOrder'] as const
-
-/** Returns the readings in the order in which they are tried. The order of lines is settled first. */
-export const readingsOf = ({ run: { header, files } }: Survey): readonly Reading[] => [
-  ...(files.length === 1 ? ORDERS.map((_tag) => ({ _tag })) : []),
-  ...optionReadings(header),
-]

@@ -80,6 +80,8 @@ export interface RunSearch extends Pick<Checker, 'hold'> {
   readonly complete: (line: NumberedLine) => NumberedLine
   /** Tells whether a completed line would match now, at worst with benign deviations. */
   readonly lookAhead: (line: TraceLine) => ReturnType<Checker['lookAhead']>
+  /** Returns false if no earlier line can have sent the message of a completed line. */
+  readonly isSent: (line: TraceLine) => boolean
   /** Merges and checks per-server logs. See `checkLogs`. */
   readonly merge: (
     logs: readonly ServerLog[],
@@ -184,6 +186,10 @@ export const createRunSearch = (
     details.add(checked, isFirstFailure)
     isOver ||= until?.(checked, fails) === true || tally.hasStopped()
   }
+  const lookAhead: RunSearch['lookAhead'] = (line) => {
+    const exact = checker.lookAhead(line)
+    return exact.explained ? exact : checker.lookAhead(line, 'benign')
+  }
   const forMerge = ({ server, next }: ServerLog): ServerLog => ({
     server,
     next: async () => {
@@ -200,9 +206,11 @@ export const createRunSearch = (
       return !isOver
     },
     complete,
-    lookAhead: (line) => {
-      const exact = checker.lookAhead(line)
-      return exact.explained ? exact : checker.lookAhead(line, 'benign')
+    lookAhead,
+    isSent: (line) => {
+      if (isOver || checker.readiness(line) === 'Ready') return true
+      const { explained, reasons } = lookAhead(line)
+      return explained || reasons().every(({ _tag }) => _tag !== 'NeverSent')
     },
     merge: (logs, waitForMore) =>
       checkLogs(checker, logs.map(forMerge), {

@@ -23,37 +23,36 @@ const sendsOf = (line: TraceLine): readonly ObservedMessage[] => {
   return [{ type: response, ...(source && { dest: source }), ...(term && { term }) }]
 }
 
-/**
- * Returns a function that takes each line in order. It returns true if the line receives an acknowledgment
- * without a matchIndex although none is in flight. The line then precedes its send, or receives a duplicate.
- */
-export const createMessageBalance = (): ((line: TraceLine) => boolean) => {
+/** Returns true for an acknowledgment that does not show which request it answers. */
+export const lacksMatchIndex = (message: ObservedMessage = {}): boolean =>
+  message.type === 'AppendEntriesResponse' && message.matchIndex === undefined
+
+/** Counts the acknowledgments without a matchIndex that are in flight. Its `add` takes each line in order. */
+export const createMessageBalance = () => {
   const inFlight = new Map<string, number>()
-  const isCounted = (m: ObservedMessage): boolean =>
-    m.type === 'AppendEntriesResponse' && m.matchIndex === undefined
-  /** Changes the count of a link, and returns the previous one. */
-  const count = ({ source, dest, term }: ObservedMessage, change: number): number => {
-    const key = JSON.stringify([source, dest, term])
-    const before = inFlight.get(key) ?? 0
-    inFlight.set(key, Math.max(0, before + change))
-    return before
-  }
-  return (line) => {
-    for (const message of sendsOf(line).filter(isCounted))
-      count({ ...message, source: line.server }, 1)
+  const keyOf = ({ source, dest, term }: ObservedMessage) => JSON.stringify([source, dest, term])
+  const count = (key: string, change: number) =>
+    inFlight.set(key, Math.max(0, (inFlight.get(key) ?? 0) + change))
+  const receivedKey = (line: TraceLine): string | undefined => {
     const received = line.message && receivedBy(line)
-    return received?.source !== undefined && isCounted(received) && count(received, -1) === 0
+    return received?.source !== undefined && lacksMatchIndex(received) ? keyOf(received) : undefined
+  }
+  return {
+    /** Returns true if the next line receives one although none is in flight. It is misplaced, or receives a duplicate. */
+    isSurplus: (line: TraceLine): boolean => {
+      const key = receivedKey(line)
+      return key !== undefined && !inFlight.get(key)
+    },
+    add: (line: TraceLine): void => {
+      for (const message of sendsOf(line).filter(lacksMatchIndex))
+        count(keyOf({ ...message, source: line.server }), 1)
+      const key = receivedKey(line)
+      if (key !== undefined) count(key, -1)
+    },
   }
 }
 
-interface ShownSends {
-  /** Takes each server's lines in order. */
-  readonly add: (line: NumberedLine) => void
-  /** Returns true if an added line that is later in the file sends a message like the one that `line` receives. */
-  readonly follow: (line: NumberedLine, how: 'sent' | 'implied') => boolean
-}
-
-export const createShownSends = (): ShownSends => {
+export const createShownSends = () => {
   const requests = new Set<string>()
   const latest = new Map<
     string,
@@ -61,7 +60,8 @@ export const createShownSends = (): ShownSends => {
   >()
   const mayEqual = (a?: string, b?: string): boolean => (a ?? b) === (b ?? a)
   return {
-    add: ({ line, number }) => {
+    /** Takes each server's lines in order. */
+    add: ({ line, number }: NumberedLine): void => {
       const how = line.sent ? 'sent' : 'implied'
       const { type, source, term, prevLogIndex = NaN, entries = [] } = receivedBy(line) ?? {}
       const request = JSON.stringify([
@@ -81,7 +81,8 @@ export const createShownSends = (): ShownSends => {
           how,
         })
     },
-    follow: ({ line, number }, how) => {
+    /** Returns true if an added line that is later in the file sends a message like the one that `line` receives. */
+    follow: ({ line, number }: NumberedLine, how: 'sent' | 'implied'): boolean => {
       const received = receivedBy(line) ?? {}
       return [...latest.values()].some(
         (sent) =>

@@ -1,4 +1,4 @@
-/** Tests that a shared file whose lines are out of order has the result of per-server files. */
+/** Tests that a shared file whose lines are out of order fails only for what holds in every order, and hides no finding. */
 import test from 'ava'
 import { range } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
@@ -282,25 +282,75 @@ const LONG = declaring(
 /** Returns `LONG` through the line after `number`, with those two lines exchanged. */
 const endingInSwap = (number: number) => swapped(LONG, number).slice(0, number + 1)
 
-test('a single deviation after 50 events fails, and the report names the order after the bug', async (t) => {
+test('the same swap is inconclusive wherever it is, and however often', async (t) => {
+  const twice = swapped(LONG, 50).toSpliced(52, 2, ...LONG.slice(52, 54).reverse())
+  for (const trace of [...[5, 50, 53, 54].map(endingInSwap), swapped(LONG, 53), twice])
+    t.is((await checkedRunOf(trace)).verdict, 'inconclusive')
   const [header, ...lines] = endingInSwap(53)
-  const { verdict, explanation } = await checkTrace(textOf([{ ...header }, ...lines]))
-  t.is(verdict, 'failed')
-  t.regex(
-    explanation,
-    /^trace:53: conformance: deviates[^]*misplaced.* Declare "order":"per-server".*\n {2}Next: fix the server or the header\./,
-  )
   t.is((await checkedRunOf([{ ...header, order: 'per-server' }, ...lines])).verdict, 'passed')
 })
 
-test('an earlier deviation, a second one or a violation is doubted in a long trace too', async (t) => {
-  for (const trace of [endingInSwap(50), swapped(LONG, 53), endingInSwap(54)])
-    t.is((await checkedRunOf(trace)).verdict, 'inconclusive')
+test('a limit of the search does not turn a doubt about the order into a violation', async (t) => {
+  const cases = [
+    [swapped(declaring(LONG, { complete: ['steps'] }), 54).slice(0, 55), 'CommitQuorum'],
+    [swapped(RUN, 9), 'AcknowledgedEntriesHeld'],
+  ] as const
+  for (const [trace, rule] of cases)
+    for (const safetyOnly of [false, true])
+      t.like(await checkedRunOf(trace, { perLine: 1, safetyOnly }), {
+        verdict: 'inconclusive',
+        safety: { violations: [], suspectedViolation: { rule } },
+      })
 })
 
-test('blank lines do not count toward those 50 events', async (t) => {
-  const text = textOf(endingInSwap(5)).replace('\n', '\n'.repeat(60))
-  t.is((await checkTrace(text)).verdict, 'inconclusive')
+test('a violation that holds in every order is certain even after a limit', async (t) => {
+  const trace = declaring(STATES, { options: [], complete: ['steps'] }).toSpliced(8, 1)
+  const run = await checkedRunOf(trace, { perLine: 1 })
+  t.deepEqual(findingsOf(run).violations, ['CommitQuorum at 9'])
+})
+
+for (const name of ['late-unnamed-responses', 'late-surplus-response', 'late-commit-response'])
+  test(`the correct run ${name} is inconclusive, although older responses match its early lines`, async (t) => {
+    const run = await checkedRunOf(readLines(`test/check/runs/cases/evidence/${name}.ndjson`))
+    t.is(run.verdict, 'inconclusive')
+  })
+
+test('a misplaced line does not let an early commit pass', async (t) => {
+  const commit = { server: 'a', state: state('Leader', 2, 2) }
+  const trace: HeaderAndLines = [
+    RUN[0],
+    ...(RUN.slice(1, 9).toSpliced(7, 0, commit) as TraceLine[]),
+  ]
+  // Line 2 receives a request early, and line 3 a response.
+  for (const line of [2, 3])
+    for (const safetyOnly of [false, true]) {
+      const { verdict, explanation } = await checkTrace(textOf(swapped(trace, line)), {
+        safetyOnly,
+      })
+      t.is(verdict, 'inconclusive', explanation)
+      t.regex(
+        explanation,
+        /:9: safety: .*suspected: CommitQuorum[^]*Next: log the lines in causal order/,
+      )
+    }
+})
+
+test('a misplaced line does not let a stale value pass', async (t) => {
+  const trace = readLines('test/check/runs/cases/evidence/stale-value.ndjson')
+  const { verdict, safety } = await checkedRunOf(trace)
+  t.is(verdict, 'failed')
+  for (const line of [2, 3])
+    for (const safetyOnly of [false, true])
+      t.like(await checkedRunOf(swapped(trace, line), { safetyOnly }), {
+        verdict: 'inconclusive',
+        safety: { suspectedViolation: { rule: safety.violations[0]?.rule } },
+      })
+})
+
+test('a misplaced line leaves the rules that need an order checked', async (t) => {
+  const trace = declaring(RUN, { order: 'real-time' })
+  const [ordered, late] = [await checkedRunOf(trace), await checkedRunOf(swapped(trace, 3))]
+  t.deepEqual(late.safety.rules, ordered.safety.rules)
 })
 
 test('a trace of states fails if no later line supplies the quorum', async (t) => {

@@ -113,6 +113,6 @@ test('a receive that is logged before its send is reported as reordered', async 
   t.is(headlinesOf(stdout)[1], 'run.ndjson: conformance: conforms')
   t.regex(
     stdout,
-    /\n {2}Line 2 depends on a later line of another server, so the file was checked as one/,
+    /\n {2}Line 2 depends on a later line of another server, so the lines were checked in another order/,
   )
 })
