@@ -160,7 +160,7 @@ for (const [language, program] of Object.entries(programs))
       record('store', String(2n ** 60n))
       const { status, stdout, stderr } = check()
       t.is(status, 0, stdout + stderr)
-      record('store', String(2n ** 59n))
+      record('store', String(2n ** 60n + 1n))
       t.like(check(), { status: 1 })
     }
 
