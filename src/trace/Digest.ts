@@ -88,7 +88,15 @@ const hashOf = (value: unknown, earlier: unknown): number => {
 }
 
 /** Returns a 52-bit hash of a JSON value. It does not depend on the order of an object's keys, or on the spelling of a number. */
-export const hashOfJson = (value: unknown): number => hashOf(value, undefined)
+export const hashOfJson = (value: unknown): number => {
+  // The values in a trace are hashed only once, so caching them would cost more than the hash.
+  if (!isContainer(value)) return hashOf(value, undefined)
+  let sum = 0
+  for (const key of keysOf(value))
+    if (value[key] !== undefined)
+      sum = (sum + hashText(String(key), hashOfJson(value[key]))) % MODULUS
+  return hashText(Array.isArray(value) ? '[]' : '{}', sum)
+}
 
 /** The length of the longest string that `abridged` keeps. */
 const MAX_KEPT_LENGTH = 32
@@ -96,7 +104,7 @@ const MAX_KEPT_LENGTH = 32
 /** Returns a short scalar as it is, and a digest of any other JSON value, so that a trace stays small. */
 export const abridged = (value: unknown): unknown =>
   isContainer(value) || (typeof value === 'string' && value.length > MAX_KEPT_LENGTH)
-    ? `#${hashOfJson(value).toString(16)}`
+    ? `#${hashOf(value, undefined).toString(16)}`
     : value
 
 /**

@@ -2,7 +2,7 @@ import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import type { Json } from '../../src/raft/EncodedMachine.ts'
 import type { AppliedState } from '../../src/raft/StateMachine.ts'
-import { digestOf } from '../../src/trace/Digest.ts'
+import { abridged, digestOf, hashOfJson } from '../../src/trace/Digest.ts'
 
 const machineOf = (state: Json): AppliedState => ({ state, sessions: [] })
 
@@ -73,4 +73,8 @@ test('a digest does not read the parts of the state that it has already seen', (
   digestOf(earlier)
   digestOf(machineOf(['moved', shared]), earlier)
   t.is(reads, 1)
+})
+
+testProp('hashOfJson is the hash that a digest shows', [fc.array(fc.jsonValue())], (t, value) => {
+  t.is(abridged(value), `#${hashOfJson(value).toString(16)}`)
 })

@@ -100,8 +100,12 @@ export const snapshotTransfersOf = (
   nodes: readonly SearchNode[],
 ): TransfersOfLine | undefined => {
   if (!context.options.Compaction) return undefined
-  const stored = nodes.flatMap((node) => storedOn(context, line, node))
-  const sent = nodes.flatMap((node) => sentOn(line, node))
-  const [installed] = nodes.flatMap((node) => installedOn(context, line, node) ?? [])
+  const [stored, sent]: [number[], SentSnapshot[]] = [[], []]
+  let installed: SnapshotTransfer | undefined
+  for (const node of nodes) {
+    stored.push(...storedOn(context, line, node))
+    sent.push(...sentOn(line, node))
+    installed ??= installedOn(context, line, node)
+  }
   return stored.length + sent.length > 0 || installed ? { stored, sent, installed } : undefined
 }
