@@ -26,6 +26,9 @@ export const numberAt = (record: FunctionValue, name: string): number =>
 export const textOf = (value: Value | undefined): string | undefined =>
   typeof value === 'object' && value.kind === 'String' ? value.text : undefined
 
+export const isNil = (value: Value): boolean =>
+  typeof value === 'object' && value.kind === 'ModelValue'
+
 export const typeOf = (message: FunctionValue): MessageType =>
   textOf(fieldOf(message, 'type')) as MessageType
 
