@@ -146,6 +146,7 @@ const CLIENT_RULES: readonly SafetyRule[] = [
   'ExecutedAtMostOnce',
   'ResponseMatchesEntry',
   'ReadMatchesState',
+  'AnsweredAtMostOnce',
 ]
 
 const RULES = SAFETY_RULE_NAMES.filter((rule) => !CLIENT_RULES.includes(rule))

@@ -122,7 +122,7 @@ const ELECTION_RULES: readonly SafetyRule[] = [
 export const isRuleInStage = (stage: FuzzStage | undefined, rule: SafetyRule): boolean =>
   match(SAFETY_RULES[rule].feature)
     .with('reads', () => stage === undefined)
-    .with('results', 'executions', () => includesStage(stage, 'replication'))
+    .with('results', 'executions', 'arrivals', () => includesStage(stage, 'replication'))
     .with('asynchronousStorage', () => includesStage(stage, 'crashes'))
     .with('membership', 'snapshotsOfMembership', () => includesStage(stage, 'membership'))
     .with(undefined, () => includesStage(stage, 'replication') || ELECTION_RULES.includes(rule))

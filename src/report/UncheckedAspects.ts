@@ -2,6 +2,7 @@
 import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { CheckedRun } from '../check/runs/checkRun.ts'
 import type { OptionName } from '../raft/Constants.ts'
+import type { SafetyRule } from '../safety/Rules.ts'
 import type { SafetyResult } from '../safety/SafetyResult.ts'
 import { isEtcdLog } from '../trace/etcd/Header.ts'
 
@@ -155,12 +156,11 @@ export const uncheckedAspects = (
   { actions }: CoverageReport,
   { rules }: SafetyResult,
 ): readonly string[] => {
-  const { Restart = 0, ServeRead = 0, ServeLeaseRead = 0 } = actions
+  const { Restart = 0 } = actions
+  const isExercised = (rule: SafetyRule): boolean => rules[rule].status !== 'not exercised'
   return [
-    ...(ServeRead + ServeLeaseRead > 0
-      ? [
-          'the values that reads returned (this requires a client history; see docs/internals/conformance.md)',
-        ]
+    ...(isExercised('ReadFreshness') && !isExercised('ReadMatchesState')
+      ? ['the values that reads returned (log each as "value" in reads.served)']
       : []),
     ...(options.includes('Compaction') &&
     Restart > 0 &&

@@ -22,7 +22,7 @@ import {
   SAFETY_RULES,
   type SafetyRule,
 } from './Rules.ts'
-import { isQuorum } from './Voters.ts'
+import { isSilent, showsSilentServer } from './Quorums.ts'
 import type { TrackedVariable, Omission } from './Omissions.ts'
 
 /** The rules that are evaluated on the lines of a leader. */
@@ -87,12 +87,9 @@ export const noteGapsOfRun = (monitor: MonitorState, headerAt: TraceLocation): v
     (rule) => !VALUE_RULES.includes(rule) || isExercised(monitor, rule),
   )
   if (header.mayLoseLines === true) recordGap(findings, rules, 'lostLines', headerAt)
-  for (const { heardAt, hasLogged } of servers.values())
-    if (heardAt !== undefined && !hasLogged) recordGap(findings, rules, 'silentServer', heardAt)
-  // A leader without a quorum of logged servers has heard from an unlogged one.
-  const hasLogged = (id: string): boolean => servers.get(id)?.hasLogged === true
-  if (monitor.latestLeaderTerm > 0 && !isQuorum(logs.initialConfiguration, hasLogged))
-    recordGap(findings, rules, 'silentServer', headerAt)
+  const silent = servers.values().find(isSilent)
+  if (silent ?? (monitor.latestLeaderTerm > 0 && showsSilentServer(monitor)))
+    recordGap(findings, rules, 'silentServer', silent?.heardAt ?? headerAt)
   if (!monitor.logged.reads) recordGap(findings, READ_RULES, 'reads', headerAt)
   // The voters of an election come from the winner's log.
   if (logs.votersMayChange) relyOn(findings, 'ElectionQuorum', ['LogMatching'])
@@ -114,6 +111,7 @@ const usesFeature = (monitor: MonitorState, feature: RaftFeature): boolean => {
     reads: monitor.servesReads,
     results: monitor.logged.results,
     executions: monitor.logged.applied || monitor.complete.has('arrivals'),
+    arrivals: monitor.complete.has('arrivals'),
     asynchronousStorage: usesAsynchronousStorage(monitor),
     membership: logs.votersMayChange,
     snapshotsOfMembership: logs.votersMayChange && monitor.mayCompact,

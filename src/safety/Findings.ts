@@ -1,6 +1,6 @@
 /** Collects the outcome of every evaluation of a safety rule. */
 import type { Completeness, TraceLine } from '../trace/RaftTrace.ts'
-import type { CoverageGap } from './Gaps.ts'
+import type { CoverageGap, Excuse } from './Gaps.ts'
 import { PREMISES, SAFETY_RULE_NAMES, type SafetyRule } from './Rules.ts'
 
 export interface TraceLocation {
@@ -57,6 +57,10 @@ export interface Findings {
   readonly counts: Readonly<Record<SafetyRule, RuleCounts>>
   /** The first violation of each rule. A single fault usually shows again on many later lines. */
   readonly violations: Map<SafetyRule, Evidence>
+  /** For each rule, the first contradiction that only something unlogged could reconcile. */
+  readonly suspicions: Map<SafetyRule, { readonly evidence: Evidence; readonly excuse: Excuse }>
+  /** True if the header declares real-time order. Otherwise, a finding that needs it is only suspected. */
+  readonly isRealTime: boolean
   /**
    * The line that is being checked. It is undefined while the monitor reads the header or accounts
    * for lost lines. Only violations count then, because no logged step is being evaluated.
@@ -64,7 +68,7 @@ export interface Findings {
   at: TraceLocation | undefined
 }
 
-export const createFindings = (): Findings => ({
+export const createFindings = (isRealTime: boolean): Findings => ({
   counts: Object.fromEntries(
     SAFETY_RULE_NAMES.map((rule) => [
       rule,
@@ -72,6 +76,8 @@ export const createFindings = (): Findings => ({
     ]),
   ) as Findings['counts'],
   violations: new Map(),
+  suspicions: new Map(),
+  isRealTime,
   at: undefined,
 })
 
@@ -109,9 +115,22 @@ export const relyOn = ({ counts }: Findings, rule: SafetyRule, others: readonly 
   for (const other of others) counts[rule].premises.add(other)
 }
 
+/** Records a contradiction that is no violation if `excuse` is true. The run can then no longer pass. */
+export const suspect = (
+  { suspicions }: Findings,
+  rule: SafetyRule,
+  excuse: Excuse,
+  evidence: () => Evidence,
+): void => {
+  if (!suspicions.has(rule)) suspicions.set(rule, { evidence: evidence(), excuse })
+}
+
+const needsRealTime = ([, ...witness]: Evidence): boolean =>
+  witness.some((at) => at?.assumes?.includes('real-time'))
+
 /**
- * Records an evaluation of `rule` and returns `result`. Calls `evidence` only for the rule's first
- * violation.
+ * Records an evaluation of `rule` and returns its result, which is a gap if the violation is only
+ * suspected. Calls `evidence` only until the rule's first violation.
  */
 export const check = (
   findings: Findings,
@@ -119,7 +138,13 @@ export const check = (
   result: RuleResult,
   evidence: () => Evidence,
 ): RuleResult => {
-  if (result !== false) count(findings, rule, result)
-  else if (findings.counts[rule].violated++ === 0) findings.violations.set(rule, evidence())
+  const found = result === false && !findings.violations.has(rule) ? evidence() : undefined
+  if (found !== undefined && !findings.isRealTime && needsRealTime(found)) {
+    suspect(findings, rule, 'order', () => found)
+    return check(findings, rule, 'order', evidence)
+  }
+  if (result === false) findings.counts[rule].violated++
+  else count(findings, rule, result)
+  if (found !== undefined) findings.violations.set(rule, found)
   return result
 }

@@ -3,9 +3,9 @@ import type { ObservedMessage } from '../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import type { ReadValue } from '../trace/Requests.ts'
 import { type MessageType, messageTypes } from '../trace/Variables.ts'
-import type { FactAssumption, Witness } from './Findings.ts'
+import type { Witness } from './Findings.ts'
 import type { LoggedFields } from './LoggedFields.ts'
-import type { IndexFact, MonitorState, ServerFacts } from './MonitorState.ts'
+import type { MonitorState, PendingRead, ServerFacts } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 import { knownStateOf, type MutableState, type KnownState } from './KnownState.ts'
 
@@ -70,12 +70,7 @@ export interface MonitoredStep {
 
 export interface ServedValue {
   readonly read: ReadValue
-  /** The index at which the read is served, if it is known. */
-  readonly index: number | undefined
-  /** The highest index that the read must reflect, and the header settings that imply it. */
-  readonly required: IndexFact | undefined
-  readonly assumes: readonly FactAssumption[]
-  readonly begunAt: Witness | undefined
+  readonly begun: PendingRead | undefined
 }
 
 /** Actions that a server takes by itself, so they do not reveal the input that began the step. */

@@ -15,11 +15,11 @@ import {
   mayHandle,
   type MonitoredStep,
   onlyConcernsClients,
-  type ServedValue,
 } from './MonitoredStep.ts'
 import {
   type IndexFact,
   type LogPrefix,
+  mayBeRealTime,
   type MonitorState,
   type PendingRead,
   type ServerFacts,
@@ -29,7 +29,7 @@ import { logsAllServers, possibleConfigurations } from './Quorums.ts'
 import { READ_RULES, type SafetyRule } from './Rules.ts'
 import { atLeast, knownEqual } from './Unknown.ts'
 import { isQuorum } from './Voters.ts'
-import { type ReadValue, servedIds } from '../trace/Requests.ts'
+import { servedIds } from '../trace/Requests.ts'
 
 /** If these rules hold, a leader that a quorum still follows has every committed entry. */
 const READ_INDEX_PREMISES: readonly SafetyRule[] = [
@@ -85,14 +85,13 @@ const progressOf = (monitor: MonitorState, step: MonitoredStep): LeaderProgress 
 
 const beginRead = (monitor: MonitorState, step: MonitoredStep): PendingRead => {
   const { server, state, ledTerm, at } = step
-  const isRealTime = monitor.order === 'real-time'
   // A leader may serve a read before it has applied the entries that it has committed in its term.
   const mayLead = ledTerm !== undefined || (state.role ?? 'Leader') === 'Leader'
   const isExempt = mayLead && (server.leaderCommit?.term ?? 0) >= server.minTerm
   const known = higher(server.clientVisible, server.learnedCommit)
   const own = higher(known, isExempt ? undefined : server.leaderCommit)
   let required = own
-  if (isRealTime)
+  if (mayBeRealTime(monitor))
     for (const other of monitor.servers.values())
       if (other !== server)
         required = higher(required, higher(other.clientVisible, other.leaderCommit))
@@ -112,23 +111,6 @@ const mayHideLeaseRead = (
   state.role === 'Leader' &&
   header.options?.includes('LeaseRead') === true
 
-const servedValue = (
-  { order }: MonitorState,
-  { state }: MonitoredStep,
-  read: ReadValue,
-  begun: PendingRead | undefined,
-): ServedValue => {
-  const required = order === 'real-time' ? begun?.required : begun?.own
-  const assumes = required === begun?.own ? [] : (['real-time'] as const)
-  return {
-    read,
-    index: state.lastApplied ?? state.commitIndex,
-    required,
-    begunAt: begun?.at,
-    assumes,
-  }
-}
-
 /** Returns the reads that a step serves. A read whose beginning is not logged is undefined. */
 const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead | undefined)[] => {
   const { server, actions } = step
@@ -141,7 +123,7 @@ const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead |
   if (marks?.served !== undefined && !(isLeaseRead && marks.served.length === 0)) {
     const reads = servedIds(marks).map((id) => server.reads.get(id))
     step.servedValues = marks.served.flatMap((read, k) =>
-      typeof read === 'string' ? [] : servedValue(monitor, step, read, reads[k]),
+      typeof read === 'string' ? [] : { read, begun: reads[k] },
     )
     for (const id of servedIds(marks)) server.reads.delete(id)
     return reads
@@ -174,7 +156,9 @@ const checkFreshness = (monitor: MonitorState, step: MonitoredStep, read: Pendin
   const { server, at } = step
   const { commitIndex, lastApplied: index = commitIndex } = step.state
   const isRealTime = monitor.order === 'real-time'
-  const required = isRealTime ? read.required : read.own
+  // Without a declared order, a read that its own server's lines refute must not be merely suspected.
+  const isOwnProof = !isRealTime && atLeast(index, read.own?.index ?? 0) === false
+  const required = mayBeRealTime(monitor) && !isOwnProof ? read.required : read.own
   const isFresh = atLeast(index, required?.index ?? 0) ?? 'lastApplied'
   const holds =
     isFresh === true ? isRealTime || isFreshInTerm(monitor, step, read) || 'order' : isFresh

@@ -10,6 +10,7 @@ export type RaftFeature =
   | 'reads'
   | 'results'
   | 'executions'
+  | 'arrivals'
   | 'asynchronousStorage'
   | 'membership'
   | 'snapshotsOfMembership'
@@ -37,6 +38,7 @@ export const SAFETY_RULES = {
   ExecutedAtMostOnce: property('executions'),
   ResponseMatchesEntry: property('results'),
   ReadMatchesState: property('reads'),
+  AnsweredAtMostOnce: property('arrivals'),
   TermMonotonicity: precaution(),
   SingleVote: precaution(),
   VoteRetention: precaution(),

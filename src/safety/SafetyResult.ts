@@ -13,6 +13,7 @@ import {
   type TraceLocation,
   type Witness,
 } from './Findings.ts'
+import { causeOf, EXCUSES } from './Gaps.ts'
 import type { MonitorState } from './MonitorState.ts'
 import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule, type SafetyRuleInfo } from './Rules.ts'
 import type { SituationCounts } from './situations/Situations.ts'
@@ -28,6 +29,8 @@ export interface SafetyViolation {
   readonly witness: readonly TraceLocation[]
   /** The header settings that the proof relies on. The others may be wrong without affecting it. */
   readonly assumptions: readonly TraceAssumption[]
+  /** Why the violation is only suspected, as a sentence without its period. Absent if another order avoids it. */
+  readonly doubt?: string
 }
 
 export interface SafetyResult {
@@ -35,7 +38,7 @@ export interface SafetyResult {
   readonly safety: 'violates' | 'no violation found' | 'inconclusive'
   /** The fields to log, as the object of "Log ...". Present if the trace shows too little, even with a violation. */
   readonly missing?: string
-  /** A violation that relies on an order of lines which is in doubt. `missing` says how to settle it. */
+  /** A violation that another order of lines, or something unlogged, could explain. `missing` says how to settle it. */
   readonly suspectedViolation?: SafetyViolation
   readonly events: number
   /** The first violation of each rule, most serious first. */
@@ -102,6 +105,17 @@ const violationOf = (
   }
 }
 
+/** Returns the most serious suspicion of a rule that is not violated, and the way to settle it. */
+const suspicionOf = (monitor: MonitorState, replay: WitnessReplay) => {
+  const { suspicions, violations } = monitor.findings
+  const rule = SAFETY_RULE_NAMES.find((name) => suspicions.has(name) && !violations.has(name))
+  const found = rule && suspicions.get(rule)
+  if (rule === undefined || found === undefined) return undefined
+  const violation = violationOf(monitor, rule, found.evidence, replay)
+  const doubt = causeOf(found.excuse, monitor.logged)
+  return { suspectedViolation: { ...violation, doubt }, missing: EXCUSES[found.excuse] }
+}
+
 /** Returns the fields that a trace must add for a verdict, or undefined if it shows enough. */
 const missingFields = ({ logged, commits }: MonitorState): string | undefined => {
   const logEnd = 'state.lastLogIndex and state.lastLogTerm'
@@ -123,11 +137,13 @@ export const resultOf = (
     const evidence = findings.violations.get(rule)
     return evidence === undefined ? [] : [violationOf(monitor, rule, evidence, replay)]
   })
-  const missing = missingFields(monitor)
+  const suspicion = suspicionOf(monitor, replay)
+  const missing = suspicion?.missing ?? missingFields(monitor)
   const withoutViolation = missing === undefined ? 'no violation found' : 'inconclusive'
   return {
     safety: violations.length > 0 ? 'violates' : withoutViolation,
     ...(missing !== undefined && { missing }),
+    ...suspicion,
     events,
     violations,
     rules: Object.fromEntries(

@@ -158,6 +158,8 @@ export interface TraceHeader extends Partial<NumericConstants> {
   readonly logMayLoseTail?: boolean
   /** True if lines may be missing anywhere in the trace. */
   readonly mayLoseLines?: boolean
+  /** The value that a read gets for a key that no command has written. By default, the reads show it. */
+  readonly initialValue?: unknown
   readonly complete?: readonly Completeness[]
   /** Defaults to `causal`. A run with one file per server is always `per-server`. */
   readonly order?: LineOrder
@@ -301,6 +303,7 @@ export const TraceHeader = closed<TraceHeader>('a header', {
   seed: optional(anyInteger),
   initial: optional(dictionary('server', ObservedState)),
   inFlight: optional(name<'none' | 'unknown'>(['none', 'unknown'])),
+  initialValue: optional(anything),
   logMayLoseTail: optional(flag),
   mayLoseLines: optional(flag),
   complete: optional(list(name(COMPLETENESS), { unique: true })),

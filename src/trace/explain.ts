@@ -45,9 +45,12 @@ export const fromFirstDifference = (value: string, other: string, maxLength: num
   return `... ${value.slice(shared - context).replace(/^[\uDC00-\uDFFF]/, '')}`
 }
 
-/** Like `show`, but keeps the first difference from `other` visible. */
+/** Truncates JSON as `show` does, but keeps the first difference from `other` visible. */
+export const showDifferingJson = (json: string, other: string): string =>
+  truncate(fromFirstDifference(json, other, MAX_SHOWN_LENGTH))
+
 export const showDiffering = (value: string, other: string): string =>
-  truncate(fromFirstDifference(JSON.stringify(value), JSON.stringify(other), MAX_SHOWN_LENGTH))
+  showDifferingJson(JSON.stringify(value), JSON.stringify(other))
 
 const segment = (key: string): string => {
   if (/^\d+$/.test(key)) return `[${key}]`

@@ -25,7 +25,7 @@ test(`each rule in ${PAGE} links to a module that names it`, (t) => {
   const page = readFileSync(PAGE, 'utf8')
   for (const rule of Object.keys(SAFETY_RULES)) {
     const link = new RegExp(
-      String.raw`^\| .${rule}. \|.*\(\.\./\.\./(src/safety/\w+\.ts)\) \|$`,
+      String.raw`^\| .${rule}. \|.*\(\.\./\.\./(src/safety/[\w/]+\.ts)\) \|$`,
       'm',
     )
     const [, module] = link.exec(page) ?? []

@@ -285,16 +285,19 @@ test('an earlier success of the same command neither hides a failure nor confirm
   t.is(statuses([first, succeeds(after('1a', '2b'), 'a')]).success, 'partly checked')
 })
 
-test('nothing is reported or confirmed if a retry may be hidden', (t) => {
+test('a wrong result is only suspected if a retry may be hidden', (t) => {
   const unlogged = [APPENDS, succeeds(follower('s1', 2, log('2'), committed(1)), 'a')]
   t.is(statuses(unlogged).success, 'not checked')
   t.true(monitorLines(unlogged).gaps.some((gap) => gap.includes('no known command')))
+  t.is(monitorLines(unlogged).suspectedViolation?.rule, SUCCESS)
   const failure = fails(STEPS_DOWN, 'a')
   for (const retry of [
     leader('s1', 1, log('1a', '1')),
     { server: 's1', action: 'ClientRequest' } as const,
-  ])
+  ]) {
     t.is(statuses([APPENDS, retry, failure, SURVIVES]).failure, 'not checked')
+    t.is(monitorAll([APPENDS, retry, failure, SURVIVES]).suspectedViolation?.rule, FAILURE)
+  }
   const lines = [...OVERWRITTEN, succeeds(LEARNS_OF_B, 'a'), fails(LEARNS_OF_B, 'a')]
   t.deepEqual(statuses(lines, { mayLoseLines: true }), {
     success: 'not checked',
@@ -302,10 +305,19 @@ test('nothing is reported or confirmed if a retry may be hidden', (t) => {
   })
 })
 
-test('a command that is in no log is not reported, and leaves the rule unchecked', (t) => {
-  const { rules, gaps } = monitorAll([APPENDS, succeeds(SURVIVES, 'z')])
-  t.like(rules[SUCCESS], { status: 'not checked', unsettled: { at: { line: 4 } } })
-  t.true(gaps.some((gap) => gap.includes('in no logged entry')))
+test('a command that is in no log is reported in a shared file, and suspected otherwise', (t) => {
+  const lines = [APPENDS, succeeds(SURVIVES, 'z')]
+  t.is(statuses(lines).success, 'violated')
+  t.like(monitorAll(lines, { order: 'per-server' }), {
+    safety: 'inconclusive',
+    suspectedViolation: { rule: SUCCESS },
+    rules: { [SUCCESS]: { status: 'not checked', unsettled: { at: { line: 4 } } } },
+  })
+})
+
+test('a file with the lines of only one server may lack the entry of a forwarded command', (t) => {
+  const { safety, violations } = monitorLines([succeeds(follower('s1', 1, log('1a')), 'z')])
+  t.deepEqual([safety, violations], ['inconclusive', []])
 })
 
 test('args.v identifies a command if the entries are not logged, even after a no-op', (t) => {
@@ -363,22 +375,21 @@ test('every result of a large batch is checked, as its entries are committed one
   t.like(monitorAll([answered]).rules[SUCCESS], { status: 'checked', held: 5000 })
 })
 
-test('a failure that can no longer be watched is not counted as true', (t) => {
-  const terms = Array.from({ length: 20 }, (_, k) => k + 1)
-  const attempts = terms.map((term) =>
-    fails(leader('s1', term, [{ term, value: `v${term}` }]), `v${term}`),
-  )
-  const outcome = monitorAll(attempts).rules[FAILURE]
-  t.like(outcome, { status: 'partly checked', held: 17, unknown: 3 })
-  t.regex(outcome.unsettled?.reason ?? '', /limits/)
+test('a failure is still checked if the entries of many earlier terms are undecided', (t) => {
+  const entries = Array.from({ length: 20 }, (_, k) => ({ term: k + 1, value: `v${k}` }))
+  const attempts = entries.map((entry) => fails(leader('s1', entry.term, [entry]), entry.value))
+  t.like(monitorAll(attempts).rules[FAILURE], { status: 'checked', held: 20 })
+  const commits = follower('s1', 21, entries.slice(-1), committed(1))
+  t.like(monitorAll([...attempts, commits]).rules[FAILURE], { held: 19, violated: 1 })
 })
 
-test('a command in too many terms is no longer identified', (t) => {
+test('the loss of a command in too many terms is only suspected', (t) => {
   const terms = Array.from({ length: 20 }, (_, k) => k + 1)
   const attempts = terms.map((term) => leader('s1', term, [{ term, value: 'a' }]))
   const replaced = follower('s1', 21, [{ term: 21, value: 'b' }], committed(1))
-  const { rules } = monitorAll([...attempts, succeeds(replaced, 'a')])
-  t.regex(rules[SUCCESS].unsettled?.reason ?? '', /limits/)
+  const { violations, suspectedViolation } = monitorAll([...attempts, succeeds(replaced, 'a')])
+  t.deepEqual(violations, [])
+  t.regex(suspectedViolation?.doubt ?? '', /several entries with the same command/)
 })
 
 test('without results, the rules are not exercised and the field is suggested', (t) => {

@@ -89,6 +89,10 @@ export const TRACES: Readonly<Record<SafetyRule, (faulty: boolean) => readonly T
       reads: { begun: ['r'], served: [{ id: 'r', value: faulty ? null : 'x' }] },
     },
   ],
+  AnsweredAtMostOnce: (faulty) => [
+    { ...follower('s1', 1, []), results: { arrived: faulty ? ['x'] : ['x', 'x'] } },
+    { ...follower('s1', 1, []), results: { unknown: ['x', 'x'] } },
+  ],
   TermMonotonicity: (faulty) => [
     follower('s1', 2, []),
     { ...follower('s1', faulty ? 1 : 2, []), action: 'Restart' },
@@ -182,6 +186,7 @@ export const TRACES: Readonly<Record<SafetyRule, (faulty: boolean) => readonly T
 }
 
 export const HEADERS: Readonly<Partial<Record<SafetyRule, Partial<TraceHeader>>>> = {
+  AnsweredAtMostOnce: { servers: ['s1'], complete: ['arrivals'] },
   ReadFreshness: { order: 'real-time' },
   ElectionQuorum: { complete: ['steps'] },
   CommitQuorum: { complete: ['steps'] },

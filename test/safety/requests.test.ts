@@ -21,6 +21,8 @@ const checkCase = async (name: string, edit = (text: string): string => text) =>
 /** Each trace is a model's reconstruction of a bug in a small Raft, and not a run of the cited system. */
 const CASES: Readonly<Record<string, RegExp>> = {
   'success-of-no-entry': /the command "a" had succeeded, but no entry has that command/,
+  'answered-twice': /"x" was answered 2 times, but arrived once[^]*unknown=\["x"\]/,
+  'succeeded-twice': /violates AnsweredAtMostOnce/,
   // RedisLabs/redisraft#26
   'responses-crossed': /s2 responded to the command "b" with 2, but its entry 4 produced 3/,
   // fluree/db#1839
@@ -111,7 +113,7 @@ const TWICE = [apply(1, 'a', {}), apply(2, 'a', {})]
 
 test('each arrival allows one execution, and a skipped entry needs none', (t) => {
   t.is(executions([arrive('a'), ...TWICE]), 'violated')
-  t.is(executions([arrive('a'), arrive('a'), ...TWICE]), 'checked')
+  t.is(executions([arrive('a'), arrive('a'), ...TWICE]), 'partly checked')
   t.is(executions([arrive('a'), apply(1, 'a', {}), apply(2, 'a', { skipped: true })]), 'checked')
 })
 
@@ -124,21 +126,48 @@ test('two committed entries are not two executions unless the lines say so', (t)
   t.is(executions([arrive('a'), apply(1, 'a', {}), apply(2, 'a')]), 'partly checked')
 })
 
-test('arrivals count only if the header declares that all are logged', (t) => {
-  const headers: readonly Partial<TraceHeader>[] = [
-    { complete: ['changes', 'steps'] },
-    { complete: ['changes', 'arrivals'] },
-    { inFlight: 'unknown' },
-    { logMayLoseTail: true },
-  ]
-  for (const header of headers) t.is(executions([arrive('a'), ...TWICE], header), 'partly checked')
-  t.is(executions([arrive('a'), arrive('a'), ...TWICE], { complete: ['changes'] }), 'checked')
+const suspicionIn = (lines: readonly TraceLine[], header: Partial<TraceHeader> = {}) =>
+  monitorLines([ELECTED, ...lines], { ...HEADER, ...header }).suspectedViolation?.rule
+
+test('a missing arrival is only suspected, unless the header declares that all are logged', (t) => {
+  for (const header of [{ complete: ['changes', 'steps'] }, { inFlight: 'unknown' }] as const) {
+    t.is(executions([arrive('a'), ...TWICE], header), 'partly checked')
+    t.is(suspicionIn([arrive('a'), ...TWICE], header), 'ExecutedAtMostOnce')
+    t.is(suspicionIn([arrive('a'), arrive('a'), ...TWICE], header), undefined)
+    t.is(suspicionIn(TWICE, header), undefined)
+  }
+  t.is(executions([arrive('a'), ...TWICE], { complete: ['changes', 'arrivals'] }), 'violated')
+})
+
+test('an entry that a Restart shows first may have lost its arrival', (t) => {
+  const log = [{ term: 1, value: 'a' }]
+  const recovers: TraceLine = {
+    server: 's1',
+    action: 'Restart',
+    state: { role: 'Leader', currentTerm: 2, log, commitIndex: 1, lastApplied: 1 },
+    applied: [{ index: 1 }],
+  }
+  const retry = (index: number) => apply(index, { term: 2, value: 'a' }, {})
+  const lines = [recovers, arrive('a'), retry(2)]
+  t.is(executions(lines), 'violated')
+  t.is(executions(lines, { logMayLoseTail: true }), 'not checked')
+  t.is(suspicionIn(lines, { logMayLoseTail: true }), undefined)
+  t.is(suspicionIn([...lines, retry(3)], { logMayLoseTail: true }), 'ExecutedAtMostOnce')
 })
 
 test('an arrival may be logged after its execution, unless the order is real-time', (t) => {
-  const lines = [arrive('a'), ...TWICE, arrive('a')]
+  const lines = [apply(1, 'a', {}), apply(2, 'b'), arrive('a')]
   t.is(executions(lines), 'violated')
-  t.is(executions(lines, { order: 'causal' }), 'checked')
+  t.is(executions([apply(1, 'a', {}), arrive('a')], { order: 'causal' }), 'checked')
+})
+
+test('a request from before the trace may be answered without an arrival', (t) => {
+  const answers: TraceLine = { server: 's2', results: { unknown: ['a'] } }
+  const initial = { s2: { currentTerm: 1, role: 'Follower' } } as const
+  const answered = statusOf('AnsweredAtMostOnce')
+  t.is(answered([answers, arrive('a'), answers]), 'violated')
+  t.is(answered([answers, arrive('a'), answers], { initial }), 'checked')
+  t.is(answered([arrive('a'), answers, answers], { initial }), 'violated')
 })
 
 test('a command of the initial log needs no arrival', (t) => {
@@ -214,7 +243,8 @@ test('servers must agree on the response and the writes of an entry, and on whet
 
 test("a value may be the response of any of its command's entries, whatever the order of its keys", (t) => {
   const lines = [apply(1, 'a', { response: { x: 1, y: 2 } }), apply(2, 'a', { response: null })]
-  t.is(responses([...lines, succeed('a', { y: 2, x: 1 }), succeed('a', null)]), 'checked')
+  t.is(responses([...lines, succeed('a', { y: 2, x: 1 }), succeed('a', null)]), 'not checked')
+  t.is(responses([...lines.slice(0, 1), succeed('a', { y: 2, x: 1 })]), 'checked')
   t.is(responses([...lines, succeed('a', { x: 1 })]), 'violated')
 })
 
@@ -253,8 +283,25 @@ test('a success without an entry is a violation only if every entry and every se
   const compacted = { s1: { currentTerm: 1, role: 'Follower', snapshot } } as const
   t.is(successes([apply(1, 'a'), success]), 'violated')
   t.is(successes([apply(1, {}), success]), 'not checked')
-  t.is(successes([apply(1, 'a'), success], { complete: ['changes'] }), 'not checked')
-  t.deepEqual(monitorLines([success], { ...HEADER, initial: compacted }).violations, [])
+  t.is(successes([apply(1, 'a'), success], { complete: ['changes'] }), 'violated')
+  const cut = { complete: ['changes'], order: 'per-server' } as const
+  t.is(successes([apply(1, 'a'), success], cut), 'not checked')
+  t.is(suspicionIn([apply(1, 'a'), success], cut), 'SucceededCommandCommitted')
+  const header = { ...HEADER, initial: compacted }
+  t.deepEqual(monitorLines([success], header).violations, [])
+})
+
+test("an entry without a command excuses a success only if it may be a client's", (t) => {
+  const success = { server: 's2', results: { arrived: ['b'], succeeded: ['b'] } }
+  const header = { complete: ['changes'] } as const
+  const [unknown, known] = [
+    (k: number) => apply(k, {}),
+    (k: number) => apply(k, 'a', { response: 1 }),
+  ]
+  t.is(suspicionIn([unknown(1), success], header), undefined)
+  t.is(suspicionIn([known(1), unknown(2), success], header), undefined)
+  t.is(suspicionIn([unknown(1), known(2), success], header), 'SucceededCommandCommitted')
+  t.is(suspicionIn([unknown(1), known(2), succeed('a', 2)], header), 'ResponseMatchesEntry')
 })
 
 test('each configuration or registration accounts for one name that succeeds without an entry', (t) => {
@@ -307,11 +354,6 @@ test('a read must reflect a command that has succeeded, even if its leader has n
   t.is(freshness([committed, succeed('a', 1), BEGIN, serve('x', null)]), 'violated')
 })
 
-test('a key that no entry has written is null', (t) => {
-  t.is(reads([set(1, 'x'), BEGIN, serve('y', null)]), 'checked')
-  t.is(reads([set(1, 'x'), BEGIN, serve('y', 0)]), 'violated')
-})
-
 test('a command whose writes are unknown hides a key until its next write', (t) => {
   for (const unknown of [apply(2, 'c'), apply(2, 'c', {})]) {
     t.is(reads([set(1, 'x'), unknown, set(3, 'y'), BEGIN, serve('x', 2)]), 'not checked')
@@ -328,7 +370,7 @@ test('the effects of entries may be logged in any order, also after "executed"',
   const lines = [arrive('a'), arrive('b'), apply(1, 'a'), apply(2, 'a')]
   const executed = [...lines, { ...apply(3, 'b'), executed: 'b' }]
   t.is(executions([...executed, late(2), late(1)]), 'violated')
-  t.is(executions([arrive('a'), ...executed, late(3), late(2), late(1)]), 'checked')
+  t.is(executions([arrive('a'), ...executed, late(3), late(2), late(1)]), 'partly checked')
   t.is(reads([...executed, late(3), late(1), BEGIN, serve('x', 1)]), 'violated')
   t.is(reads([...executed, late(3), late(1), BEGIN, serve('x', 3)]), 'checked')
   t.is(reads([...executed, late(1), late(2), BEGIN, serve('x', 3)]), 'not checked')
@@ -378,7 +420,7 @@ slowTest(
       apply(length + 1, 'c1', { writes: {} }),
       BEGIN,
       serve('k0', 1),
-      { server: 's2', results: { succeeded: ['never'] } },
+      { server: 's2', results: { arrived: ['never'], succeeded: ['never'] } },
     ]
     const { violations } = monitorLines(lines, HEADER)
     t.is(violations.length, 1)

@@ -99,6 +99,7 @@ const sharedFields = (header: TraceHeader) => ({
   mayLoseLines: header.mayLoseLines ?? false,
   complete: (header.complete ?? []).toSorted(),
   membership: header.membership ?? null,
+  initialValue: header.initialValue ?? null,
 })
 
 /** Returns the JSON of each shared field and of the seed. */

@@ -20,6 +20,7 @@ import {
 } from '../LeaderLogs.ts'
 import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
 import type { MonitorState, ServerFacts } from '../MonitorState.ts'
+import type { OpaqueValue } from './Values.ts'
 import { createRefusals, type Refusals } from './Refusals.ts'
 import { createHashWindow, createWindow, WINDOW_SIZE } from '../Window.ts'
 
@@ -31,12 +32,16 @@ export interface CommandCopies {
   /** The number of results of each kind that the term's leader has given for these entries. */
   succeeded: number
   failed: number
+  /** The number of first entries whose responses have been collected. */
+  collected: number
 }
 
 export interface KnownCommand {
   readonly byTerm: CommandCopies[]
-  /** True if some entries with this command have been forgotten. */
+  /** True if some entries with this command may have been forgotten. */
   isPartial: boolean
+  /** The value of the command's first success. */
+  answer?: OpaqueValue
 }
 
 export interface CommandIndex {
@@ -51,12 +56,16 @@ export interface CommandIndex {
   readonly mayLack: (server?: string) => boolean
   /** Returns true if lines show the end of every log, and the content of every entry that any log has had. */
   readonly knowsAll: () => boolean
-  /** Returns true if a success that is in no entry may be the name of a membership change or a registration. */
-  readonly claimUnnamed: (hash: number) => boolean
+  /** Returns true if lines show a request without its command, or show no command although there may be some. */
+  readonly hidesCommands: () => boolean
+  /** Returns the number of configurations and registrations, which clients may request under any name. */
+  readonly unnamedEntries: () => number
   /** Returns true if entries with this command may have been forgotten before those that `find` returns. */
   readonly mayHaveForgotten: (hash: number) => boolean
   /** Returns the content of the committed entry at an index, if a line shows it. */
   readonly committedAt: (index: number) => Appended | undefined
+  /** Indexes the entries that have waited in vain for the command of an earlier one. */
+  readonly finish: () => void
 }
 
 /** The number of terms that are kept per command, and that may wait for the commands of their entries. */
@@ -74,6 +83,12 @@ interface Appended {
   readonly isUnnamed?: boolean
   readonly at: TraceLocation
 }
+
+/** Returns a hash of an entry's client and sequence number, which all attempts of one request share. */
+export const sessionOf = ({ clientId, sequenceNum }: Partial<Appended> = {}): number | undefined =>
+  clientId === undefined || sequenceNum === undefined
+    ? undefined
+    : hashOfText(`${clientId} ${sequenceNum}`)
 
 /** The appends of one server, as far as its lines show them. */
 interface Appends {
@@ -197,13 +212,14 @@ const addCopy = (command: KnownCommand, entry: EntryFact): void => {
   const { byTerm } = command
   const copies = byTerm.findLast(({ term }) => term === entry.term)
   if (copies === undefined) {
-    if (byTerm.push({ term: entry.term, entries: [entry], succeeded: 0, failed: 0 }) <= MAX_TERMS)
-      return
+    byTerm.push({ term: entry.term, entries: [entry], succeeded: 0, failed: 0, collected: 0 })
+    if (byTerm.length <= MAX_TERMS) return
     byTerm.shift()
   } else {
     if (copies.entries.push(entry) <= 2 * WINDOW_SIZE) return
     copies.entries.splice(0, WINDOW_SIZE)
     copies.succeeded = Math.max(0, copies.succeeded - WINDOW_SIZE)
+    copies.collected = Math.max(0, copies.collected - WINDOW_SIZE)
   }
   command.isPartial = true
 }
@@ -219,9 +235,10 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
   /** True once an entry whose content no line shows has been taken not to matter. */
   let hasSkipped = false
   let unnamedEntries = 0
-  const claimedNames = new Set<number>()
-  /** Indexes a term's entries up to the first unknown one. Returns true if none is left. */
-  const indexTerm = (term: number): boolean => {
+  let hasCommands = false
+  let hasUnknownCommand = false
+  /** Indexes a term's entries up to the first unknown one, or all of them at the end. Returns true if none is left. */
+  const indexTerm = (term: number, atEnd = false): boolean => {
     const log = logOf(logs, term)
     // No result is taken to be about an unknown command that is forgotten or precedes the trace.
     const old = Math.max(initiallyCommitted, appends.forgottenThrough())
@@ -231,14 +248,23 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
     hasSkipped ||= !indexedThrough.has(term) && through !== inheritedLength(log)
     for (let index = through + 1; index <= log.lastOwn; index++) {
       const content = appends.contentAt(term, index)
-      if (content === undefined && index > old) return false
+      if (content === undefined && index > old) {
+        if (!atEnd) return false
+        hasLostTrack = true
+        // A log that shows no value for a leader's no-op must not excuse every success.
+        hasUnknownCommand ||= index > log.firstOwn
+      }
       indexedThrough.set(term, index)
       hasSkipped ||= content?.isPresumed ?? content === undefined
       if (content?.isUnnamed === true) unnamedEntries++
       if (content === undefined || content.hash === null) continue
-      const command = commands.get(content.hash) ?? { byTerm: [], isPartial: false }
+      const command = commands.get(content.hash) ?? {
+        byTerm: [],
+        isPartial: commands.mayHaveForgotten(content.hash),
+      }
       addCopy(command, { term, index, at: content.at })
       commands.set(content.hash, command)
+      hasCommands = true
     }
     return true
   }
@@ -247,19 +273,25 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
     for (const term of logs.grown) {
       if (logs.grown.size <= MAX_TERMS) return
       logs.grown.delete(term)
-      hasLostTrack = true
+      hasLostTrack = hasUnknownCommand = true
     }
   }
-  const mayLack = (server?: string): boolean => {
+  /** Returns true if a later line may still show a command that `server`, or any server, has appended. */
+  const awaitsCommand = (server?: string): boolean => {
     const mayBe = (id: string | undefined): boolean => (server ?? id) === (id ?? server)
     return (
-      hasLostTrack ||
-      [...appends.servers].some(([id, own]) => own.unshownInTerm !== undefined && mayBe(id)) ||
-      [...logs.grown].some((term) => mayBe(terms.get(term)?.leader?.id))
+      appends.servers.entries().some(([id, own]) => own.unshownInTerm !== undefined && mayBe(id)) ||
+      logs.grown.values().some((term) => mayBe(terms.get(term)?.leader?.id))
     )
   }
+  const mayLack = (server?: string): boolean => hasLostTrack || awaitsCommand(server)
   const isIndexed = ({ end: { logOwner = 0, logLength = Infinity } }: Appends): boolean =>
     logLength <= (indexedThrough.get(termAt(logs, logOwner, logLength) ?? 0) ?? 0)
+  const knowsAll = (): boolean =>
+    !hasSkipped &&
+    !appends.hidesEntries() &&
+    !mayLack() &&
+    appends.servers.values().every(isIndexed)
   return {
     add: (step) => {
       appends.add(step)
@@ -269,14 +301,12 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
     refusals: appends.refusals,
     logsRequests: (server) => appends.servers.get(server)?.logsRequests === true,
     mayLack,
-    knowsAll: () =>
-      !hasSkipped &&
-      !appends.hidesEntries() &&
-      !mayLack() &&
-      [...appends.servers.values()].every(isIndexed),
-    claimUnnamed: (hash) => {
-      if (claimedNames.size < unnamedEntries) claimedNames.add(hash)
-      return claimedNames.has(hash)
+    knowsAll,
+    hidesCommands: () =>
+      hasCommands ? hasUnknownCommand || appends.hidesEntries() || awaitsCommand() : !knowsAll(),
+    unnamedEntries: () => unnamedEntries,
+    finish: () => {
+      for (const term of logs.grown) if (indexTerm(term, true)) logs.grown.delete(term)
     },
     mayHaveForgotten: commands.mayHaveForgotten,
     committedAt: (index) => {

@@ -1,46 +1,56 @@
-/** The rule that no request is executed twice (§8, dissertation §6.3). */
+/** The rules that no request is executed twice (§8, dissertation §6.3), or answered twice. */
 import { hashOfText } from '../../trace/Digest.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
-import { allCausesRead } from './Agenda.ts'
-import { createKnownEffects, type ExecutedEntry } from './Executions.ts'
-import { assuming, check, locationOf, recordGap, type TraceLocation } from '../Findings.ts'
+import { commandOf } from '../../trace/Requests.ts'
+import { check, locationOf, recordGap, type TraceLocation } from '../Findings.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
 import type { ServerFacts } from '../MonitorState.ts'
+import { createWindow } from '../Window.ts'
+import type { Horizon, RuleAttempt } from './Agenda.ts'
+import { type Arrivals, plus, type RequestTally, times } from './Arrivals.ts'
+import { sessionOf } from './Commands.ts'
+import { createKnownEffects, type ExecutedEntry } from './Executions.ts'
 import { type ResultContext, showCommand } from './ResultContext.ts'
-import { createHashWindow, createWindow } from '../Window.ts'
 
 const RULE = 'ExecutedAtMostOnce'
 
-/** The requests with one command. Each arrival pays for one execution or one definite failure. */
-interface Tally {
-  arrived: number
-  executed: number
-  failed: number
-  /** The command, as a message shows it. It is known once it has arrived. */
-  shown?: string
-  arrivedAt?: TraceLocation
-  readonly arrivedOn: string[]
-  failedAt?: TraceLocation
-  /** The lines of the last two executions. */
-  executedAt: readonly TraceLocation[]
-  lastIndex: number
+const judgeExecutions = (
+  arrivals: Arrivals,
+  tally: RequestTally,
+  at: TraceLocation,
+  horizon: Horizon,
+): RuleAttempt => {
+  const { shown, arrived, executed, failed, recovered, lastIndex } = tally
+  const count = executed.count + failed.count
+  if (count <= arrived.count || (count === 1 && !arrivals.isComplete)) return true
+  if (count <= arrived.count + recovered) return 'lostTail'
+  const describe = (arrival: string) =>
+    [
+      `The command ${shown === undefined ? '' : `${shown} `}of entry ${lastIndex} was executed ${times(executed)}, but ${arrival}` +
+        (failed.count === 0 ? '.' : ` and definitely failed ${times(failed)}.`),
+      failed.last,
+      executed.previous,
+      executed.last,
+    ] as const
+  return arrivals.judgeExcess(tally, { count, describe, at }, horizon)
 }
 
-const newTally = (): Tally => ({
-  arrived: 0,
-  executed: 0,
-  failed: 0,
-  arrivedOn: [],
-  executedAt: [],
-  lastIndex: 0,
-})
-
-const times = (count: number): string => (count === 1 ? 'once' : `${count} times`)
-
-const describe = ({ shown, arrived, executed, failed, lastIndex }: Tally): string =>
-  `The command ${shown === undefined ? '' : `${shown} `}of entry ${lastIndex} was executed ${times(executed)}, but ` +
-  (arrived === 0 ? 'never arrived' : `arrived ${times(arrived)}`) +
-  (failed === 0 ? '.' : ` and definitely failed ${times(failed)}.`)
+const judgeAnswers = (
+  arrivals: Arrivals,
+  tally: RequestTally,
+  at: TraceLocation,
+  horizon: Horizon,
+): RuleAttempt => {
+  const { shown = '', arrived, answered } = tally
+  if (answered.count <= arrived.count) return true
+  if (arrived.count === 0 && !arrivals.isComplete) return { gap: 'arrivals' }
+  const describe = (arrival: string) =>
+    [
+      `The command ${shown} was answered ${times(answered)}, but ${arrival}.`,
+      answered.previous,
+    ] as const
+  return arrivals.judgeExcess(tally, { count: answered.count, describe, at }, horizon)
+}
 
 /** Returns the commands in a server's initial log that it may still answer. Undefined stands for any command. */
 const waitingIn = (state: ObservedState, { logLength = Infinity, commitIndex }: ServerFacts) => {
@@ -53,86 +63,85 @@ const waitingIn = (state: ObservedState, { logLength = Infinity, commitIndex }: 
   )
 }
 
-export const createDuplicateCheck = ({ monitor, commands, agenda }: ResultContext) => {
-  const { findings, header, servers } = monitor
-  const tallies = createHashWindow<Tally>()
-  const sequenceNumbers = createWindow<{ readonly index: number; readonly at: TraceLocation }>()
-  const countsArrivals = monitor.complete.has('arrivals') && header.inFlight !== 'unknown'
-  /** The commands through this index arrived before the trace began. */
-  const initialLength = Math.max(...[...servers.values()].map(({ logLength = 0 }) => logLength))
+/** Returns a function that counts the arrivals and the answers that a step reports. */
+const createAnswerCount = ({ monitor, agenda, arrivals }: ResultContext) => {
+  const { initial = {} } = monitor.header
+  const beganEarlier = Object.values(initial).some(({ currentTerm = 0 }) => currentTerm > 0)
   const initiallyWaiting = new Map(
-    [...servers].map(([id, server]) => [id, waitingIn(header.initial?.[id] ?? {}, server)]),
+    [...monitor.servers].map(([id, server]) => [id, waitingIn(initial[id] ?? {}, server)]),
   )
-  const effects = createKnownEffects(commands)
-  let highest = 0
-  const tallyOf = (hash: number): Tally => {
-    const tally = tallies.get(hash) ?? newTally()
-    tallies.set(hash, tally)
+  const tallyOf = (command: string): RequestTally => {
+    const tally = arrivals.tallyOf(hashOfText(command))
+    tally.shown ??= showCommand(command)
     return tally
   }
-  const checkTally = (step: MonitoredStep, hash: number, tally: Tally, at: TraceLocation): void =>
-    agenda.settle(RULE, step, at, (horizon) => {
-      if (tally.executed + tally.failed <= tally.arrived) return true
-      // The logged arrivals can confirm executions, but only a complete list can refute one.
-      if (!countsArrivals) return tally.executed === 1 || 'arrivals'
-      if (tallies.mayHaveForgotten(hash)) return 'limit'
-      const assumed = allCausesRead(monitor, horizon)
-      if (assumed === undefined) return 'unreadServer'
-      const last = assuming(at, ['arrivals', ...assumed])
-      return [describe(tally), tally.arrivedAt, tally.failedAt, ...tally.executedAt, last]
-    })
+  const answer = (step: MonitoredStep, command: string, isFailure: boolean): void => {
+    const { id } = step.server
+    const [tally, at, waiting] = [tallyOf(command), locationOf(step.at), initiallyWaiting.get(id)]
+    // The request may have arrived before the trace began, and its answer then says nothing about a retry.
+    if (beganEarlier && (tally.arrived.count === 0 || waiting?.has(undefined))) return
+    if (waiting?.delete(command) === true) return
+    tally.answered = plus(tally.answered, at)
+    agenda.settle('AnsweredAtMostOnce', step, at, (now) => judgeAnswers(arrivals, tally, at, now))
+    if (!isFailure || !tally.arrivedOn.includes(id)) return
+    tally.failed = plus(tally.failed, at)
+    if (tally.executed.count > 0)
+      agenda.settle(RULE, step, at, (now) => judgeExecutions(arrivals, tally, at, now))
+  }
+  return (step: MonitoredStep): void => {
+    const { results, server } = step.line
+    if (step.restarts) arrivals.noteRestart(step)
+    if (results === undefined) return
+    const { arrived = [], succeeded = [], failed = [], unknown = [] } = results
+    for (const tally of arrived.map(tallyOf)) {
+      tally.arrived = plus(tally.arrived, locationOf(step.at))
+      if (!tally.arrivedOn.includes(server)) tally.arrivedOn.push(server)
+    }
+    for (const result of [...succeeded, ...unknown]) answer(step, commandOf(result), false)
+    for (const command of failed) answer(step, command, true)
+  }
+}
+
+export const createDuplicateCheck = (context: ResultContext) => {
+  const { monitor, commands, agenda, arrivals } = context
+  const { findings, servers } = monitor
+  const sessions = createWindow<{ readonly index: number; readonly at: TraceLocation }>()
+  /** The commands through this index arrived before the trace began. */
+  const initialLength = Math.max(...[...servers.values()].map(({ logLength = 0 }) => logLength))
+  const effects = createKnownEffects(commands)
+  let highest = 0
   const execute = ({ index, skipped, at }: ExecutedEntry, step: MonitoredStep): void => {
-    const { hash, clientId, sequenceNum } = commands.committedAt(index) ?? {}
+    const content = commands.committedAt(index)
     effects.add(index)
     highest = Math.max(highest, index)
-    if (skipped === true || hash === null) return
-    if (hash === undefined) return recordGap(findings, [RULE], 'unknownCommands', at)
-    const hasSession = clientId !== undefined && sequenceNum !== undefined
-    if (hasSession) {
-      const key = hashOfText(`${clientId} ${sequenceNum}`)
-      const first = sequenceNumbers.get(key)
+    if (skipped === true || content?.hash === null) return
+    if (content === undefined) return recordGap(findings, [RULE], 'unknownCommands', at)
+    const session = sessionOf(content)
+    if (session !== undefined) {
+      const first = sessions.get(session)
       check(findings, RULE, first === undefined, () => [
-        `Request ${sequenceNum} of client ${clientId} was executed twice, in entries ${String(first?.index)} and ${index} (dissertation §6.3).`,
+        `Request ${String(content.sequenceNum)} of client ${String(content.clientId)} was executed twice, in entries ${String(first?.index)} and ${index} (dissertation §6.3).`,
         first?.at,
         at,
       ])
-      sequenceNumbers.set(key, { index, at })
+      sessions.set(session, { index, at })
     }
-    if ((hasSession && !countsArrivals) || index <= initialLength) return
-    const tally = tallyOf(hash)
-    tally.executed++
-    tally.executedAt = [...tally.executedAt.slice(-1), at]
+    if (index <= initialLength) return
+    const tally = arrivals.tallyOf(content.hash)
+    tally.executed = plus(tally.executed, at)
     tally.lastIndex = index
-    checkTally(step, hash, tally, at)
-  }
-  const add = (step: MonitoredStep): void => {
-    const { results, server } = step.line
-    if (results === undefined) return
-    const at = locationOf(step.at)
-    for (const command of results.arrived ?? []) {
-      const tally = tallyOf(hashOfText(command))
-      tally.arrived++
-      tally.shown ??= showCommand(command)
-      tally.arrivedAt = at
-      if (!tally.arrivedOn.includes(server)) tally.arrivedOn.push(server)
-    }
-    if (!countsArrivals) return
-    const waiting = initiallyWaiting.get(server)
-    for (const command of results.failed ?? []) {
-      const hash = hashOfText(command)
-      const tally = tallyOf(hash)
-      // The request may have arrived before the trace began, and its failure then says nothing about a retry.
-      if (!tally.arrivedOn.includes(server) || waiting?.delete(command) || waiting?.has(undefined))
-        continue
-      tally.failed++
-      tally.failedAt = at
-      if (tally.executed > 0) checkTally(step, hash, tally, at)
-    }
+    if (arrivals.followsLostLines(content.at)) tally.recovered++
+    if (session !== undefined && tally.arrived.count === 0 && !arrivals.isComplete) return
+    // A client's retry arrives just like a new request with the same command.
+    if (session === undefined && tally.executed.count > 1)
+      recordGap(findings, [RULE], 'sessionless', at)
+    agenda.settle(RULE, step, at, (horizon) => judgeExecutions(arrivals, tally, at, horizon))
   }
   const finish = (): void => {
     const applied = [...servers.values()].map(({ lastApplied }) => lastApplied?.index ?? 0)
     if (effects.lastUnknown(Math.max(highest, ...applied)) > 0)
       recordGap(findings, [RULE], 'applied')
   }
-  return { add, execute, finish }
+  const isExecuted = (session: number): boolean => sessions.get(session) !== undefined
+  return { add: createAnswerCount(context), execute, isExecuted, finish }
 }

@@ -4,27 +4,13 @@
  * because a state machine may detect a retry by an ID within the command.
  */
 import { hashOfJson, hashOfText } from '../../trace/Digest.ts'
-import { show } from '../../trace/explain.ts'
 import type { AppliedEntry } from '../../trace/Requests.ts'
 import type { CommandIndex } from './Commands.ts'
 import { check, locationOf, type TraceLocation } from '../Findings.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
-import type { MonitorState } from '../MonitorState.ts'
+import type { ResultContext } from './ResultContext.ts'
+import { type OpaqueValue, showDiffering } from './Values.ts'
 import { createWindow, WINDOW_SIZE } from '../Window.ts'
-
-/** A JSON value, reduced to a constant size. */
-export interface OpaqueValue {
-  readonly hash: number
-  readonly shown: string
-  readonly at: TraceLocation
-}
-
-export const opaque = (value: unknown, at: TraceLocation): OpaqueValue => ({
-  hash: hashOfJson(value),
-  // A slice would keep the whole of a long string in memory.
-  shown: show(value).split('').join(''),
-  at,
-})
 
 export interface Execution {
   readonly skipped: boolean
@@ -34,7 +20,7 @@ export interface Execution {
 }
 
 export interface ExecutedEntry extends AppliedEntry {
-  /** False if the entry has been passed on before, without its writes. */
+  /** False if the entry has been passed on before, without its response or its writes. */
   readonly isFirst: boolean
   readonly at: TraceLocation
 }
@@ -45,13 +31,17 @@ export interface Executions {
   readonly find: (index: number) => Execution | undefined
 }
 
-const describe = ({ skipped, response, writes }: Execution): string =>
+const describe = ({ skipped, response, writes }: Execution, other: Execution): string =>
   (skipped ? 'skipped' : 'executed') +
-  (response ? ` with the response ${response.shown}` : '') +
-  (writes ? `${response ? ' and' : ' with'} the writes ${writes.shown}` : '')
+  (response ? ` with the response ${showDiffering(response, other.response)}` : '') +
+  (writes ? `${response ? ' and' : ' with'} the writes ${showDiffering(writes, other.writes)}` : '')
 
 const differ = (a: OpaqueValue | undefined, b: OpaqueValue | undefined): boolean =>
   a !== undefined && b !== undefined && a.hash !== b.hash
+
+/** Returns true if a line adds nothing to a known value. */
+const repeats = (known: OpaqueValue | undefined, value: unknown): boolean =>
+  value === undefined || known?.hash === hashOfJson(value)
 
 /** Tracks the commands whose effect is known. They may be added in any order. */
 export const createKnownEffects = (commands: CommandIndex) => {
@@ -91,8 +81,7 @@ const createLastExecuted = (commands: CommandIndex) => {
 }
 
 export const createExecutions = (
-  monitor: MonitorState,
-  commands: CommandIndex,
+  { monitor, commands, opaque }: ResultContext,
   listener: (entry: ExecutedEntry, step: MonitoredStep) => void,
 ): Executions => {
   const known = createWindow<Execution>()
@@ -101,15 +90,21 @@ export const createExecutions = (
   const uncommitted = new Set<ExecutedEntry>()
   const record = (entry: AppliedEntry, at: TraceLocation): void => {
     const { index, skipped = false } = entry
+    const first = known.get(index)
+    if (first === undefined && known.mayHaveForgotten(index)) return
+    // Every server applies an entry, and may apply it again after a restart, but it counts only once.
+    const isSame = first?.skipped === skipped && repeats(first.response, entry.response)
+    if (isSame && repeats(first.writes, entry.writes)) return
     const [response, writes] = [entry.response, entry.writes].map((value) =>
       value === undefined ? undefined : opaque(value, at),
     )
     const execution = { skipped, response, writes, at }
-    const first = known.get(index)
-    if (first === undefined && known.mayHaveForgotten(index)) return
-    // Every server applies an entry, and may apply it again after a restart, but it counts only once.
-    const isNews = first === undefined || (first.writes === undefined && writes !== undefined)
-    if (isNews && uncommitted.size < WINDOW_SIZE) uncommitted.add({ ...entry, isFirst: !first, at })
+    const news = {
+      ...(response && !first?.response && { response: entry.response }),
+      ...(entry.writes && !first?.writes && { writes: entry.writes }),
+    }
+    if (uncommitted.size < WINDOW_SIZE)
+      uncommitted.add({ index, skipped, ...news, isFirst: !first, at })
     if (first === undefined) return known.set(index, execution)
     if (
       first.skipped !== skipped ||
@@ -117,7 +112,7 @@ export const createExecutions = (
       differ(first.writes, writes)
     )
       check(monitor.findings, 'StateMachineDigest', false, () => [
-        `Entry ${index} was ${describe(first)} on one line, but ${describe(execution)} on another.`,
+        `Entry ${index} was ${describe(first, execution)} on one line, but ${describe(execution, first)} on another.`,
         first.at,
         first.response?.at,
         first.writes?.at,

@@ -1,8 +1,9 @@
 /** The rule that a command whose client was given a definite failure is never committed. */
 import { hashOfText } from '../../trace/Digest.ts'
+import type { Horizon, RuleAttempt } from './Agenda.ts'
 import type { CommandCopies } from './Commands.ts'
-import { fateOf, type WatchEnding } from './Fates.ts'
-import { check, locationOf, recordGap, type TraceLocation } from '../Findings.ts'
+import { fateOf } from './Fates.ts'
+import { locationOf, recordGap, type TraceLocation } from '../Findings.ts'
 import type { CoverageGap } from '../Gaps.ts'
 import type { EntryFact } from '../LeaderLogs.ts'
 import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
@@ -21,12 +22,13 @@ interface Candidates {
 
 interface ReportedFailure {
   readonly server: string
-  readonly hash: number
   /** The command, as a message shows it. */
   readonly shown: string
   readonly candidates: readonly [Candidates, ...Candidates[]]
   /** True if the server has reported a success for one of the candidates. */
   readonly followsSuccess: boolean
+  /** True if the failure may instead be about an entry whose command is not logged. */
+  readonly mayBeHidden: boolean
   readonly at: TraceLocation
 }
 
@@ -48,7 +50,6 @@ const ownCopies = (
   hash: number,
 ): readonly CommandCopies[] | CoverageGap => {
   const { id } = step.server
-  if (commands.mayLack(id)) return 'unknownCommands'
   const { byTerm = [], isPartial = false } = commands.find(hash) ?? {}
   if (isPartial) return 'limit'
   const possible = byTerm.filter(
@@ -63,31 +64,36 @@ const ownCopies = (
 const ADVICE =
   'If the server only refused a retry, or its error leaves the outcome open, as a timeout does, do not list the command under "failed".'
 
-const decide = (context: ResultContext, failure: ReportedFailure, ending?: WatchEnding): void => {
-  const { monitor, watch } = context
-  const { findings, committed } = monitor
-  const { server, shown, candidates, followsSuccess, at } = failure
-  if (ending === 'limit') return recordGap(findings, [RULE], 'limit', at)
+/** Judges a failure. `isAwaited` is true if the current line has decided one of its entries. */
+const decide = (
+  { monitor }: ResultContext,
+  { server, shown, candidates, followsSuccess, mayBeHidden, at }: ReportedFailure,
+  horizon: Horizon,
+  isAwaited: boolean,
+): RuleAttempt => {
+  const { committed } = monitor
   const fates = candidates.map(({ last }) => fateOf(monitor, last))
   const open = candidates[fates.indexOf('open')]
-  if (open !== undefined && ending !== 'end')
-    return watch.add(open.last, (next) => decide(context, failure, next))
+  if (open !== undefined && horizon !== 'end') return { gap: undefined, until: open.last }
+  const { last } = candidates.at(-1) ?? candidates[0]
+  if (fates.every((fate) => fate === 'committed'))
+    return {
+      evidence: () => [
+        `${server} reported that the command ${shown} had failed, but its entry ${last.index} from term ${last.term} is committed. ${ADVICE}`,
+        last.at,
+        at,
+        committed?.at,
+        isAwaited ? monitor.findings.at : at,
+      ],
+      unless: mayBeHidden ? 'unknownCommands' : undefined,
+      assumes: [],
+    }
+  if (mayBeHidden) return { gap: 'unknownCommands' }
   const isUncommitted = ({ first }: Candidates): boolean =>
     first.index > (committed?.index ?? 0) || fateOf(monitor, first) === 'lost'
-  const holds = candidates.every(isUncommitted)
-  if (holds && followsSuccess) return recordGap(findings, [RULE], 'unconfirmedSuccess', at)
-  if (!holds && fates.some((fate) => fate !== 'committed')) {
-    const isRepeated = candidates.some(({ first }) => fateOf(monitor, first) === 'committed')
-    return recordGap(findings, [RULE], isRepeated ? 'repeatedCommand' : 'ancestry', at)
-  }
-  const { last } = candidates.at(-1) ?? candidates[0]
-  check(findings, RULE, holds, () => [
-    `${server} reported that the command ${shown} had failed, but its entry ${last.index} from term ${last.term} is committed. ${ADVICE}`,
-    last.at,
-    at,
-    committed?.at,
-    ending === 'decided' ? findings.at : at,
-  ])
+  if (candidates.every(isUncommitted)) return !followsSuccess || { gap: 'unconfirmedSuccess' }
+  const isRepeated = candidates.some(({ first }) => fateOf(monitor, first) === 'committed')
+  return { gap: isRepeated ? 'repeatedCommand' : 'ancestry' }
 }
 
 /** Returns a failure with the entries that it may be about, or the reason that they are unknown. */
@@ -104,47 +110,40 @@ const identify = (
   // If each of its entries has a result, the server has answered a request twice, or has forwarded a retry. The
   // failure is then false only if every entry with the command is committed, whichever server appended it.
   const isExtra = waiting.length === 0 && own.length > 0
-  if (isExtra && commands.mayLack()) return 'unknownCommands'
+  const mayBeHidden = commands.mayLack(isExtra ? undefined : step.server.id)
   const [first, ...others] = isExtra
     ? (commands.find(hash)?.byTerm ?? []).map(allOf)
     : waiting.flatMap(unanswered)
-  if (first === undefined) return 'failureWithoutEntry'
-  if (others.length === 0) for (const copies of waiting) copies.failed++
+  if (first === undefined) return mayBeHidden ? 'unknownCommands' : 'failureWithoutEntry'
+  if (others.length === 0 && !mayBeHidden) for (const copies of waiting) copies.failed++
   return {
     server: step.server.id,
-    hash,
     shown: showCommand(command),
     candidates: [first, ...others],
     followsSuccess: isExtra && own.some(({ succeeded }) => succeeded > 0),
+    mayBeHidden,
     at: locationOf(step.at),
   }
 }
 
-export const createFailureCheck = (context: ResultContext) => {
-  const { commands, agenda } = context
+/** Checks a failure that a step reports, now or when a later line decides it. */
+export const checkFailure = (
+  context: ResultContext,
+  step: MonitoredStep,
+  command: string,
+): void => {
+  const { commands, agenda, monitor } = context
   const { refusals } = commands
-  const { findings } = context.monitor
-  const isRefusedIn = (step: MonitoredStep, hash: number): boolean =>
-    (onlyConcernsClients(step.line) || refusals.isIn(step, hash)) &&
-    refusals.take(step.server.id, hash)
-  /** Waits for the server's next step, because a callback may log a failure just before its refused request. */
-  const postpone = ({ server }: MonitoredStep, failure: ReportedFailure): void => {
-    const resume = (next: MonitoredStep | undefined): void =>
-      next && isRefusedIn(next, failure.hash)
-        ? recordGap(findings, [RULE], 'refusedRequest', failure.at)
-        : decide(context, failure, next ? undefined : 'end')
-    if (!agenda.defer(RULE, server, resume)) recordGap(findings, [RULE], 'limit')
-  }
-  /** Checks the failures that a step reports, now or when a later line decides them. */
-  return (step: MonitoredStep): void => {
-    for (const command of step.line.results?.failed ?? []) {
-      const failure = isRefusedIn(step, hashOfText(command))
-        ? 'refusedRequest'
-        : identify(context, step, command)
-      if (typeof failure === 'string') recordGap(findings, [RULE], failure)
-      else if (onlyConcernsClients(step.line) && commands.logsRequests(failure.server))
-        postpone(step, failure)
-      else decide(context, failure)
-    }
-  }
+  const [hash, { id }] = [hashOfText(command), step.server]
+  const isRefusedIn = (each: MonitoredStep): boolean =>
+    (onlyConcernsClients(each.line) || refusals.isIn(each, hash)) && refusals.take(id, hash)
+  const failure = isRefusedIn(step) ? 'refusedRequest' : identify(context, step, command)
+  if (typeof failure === 'string') return recordGap(monitor.findings, [RULE], failure)
+  // A callback may log a failure just before the step that refuses its request.
+  const awaitsStep = onlyConcernsClients(step.line) && commands.logsRequests(id)
+  agenda.settle(RULE, step, failure.at, (horizon, next) => {
+    if (awaitsStep && horizon === 'line') return 'refusedRequest'
+    if (awaitsStep && next && isRefusedIn(next)) return { gap: 'refusedRequest' }
+    return decide(context, failure, horizon, horizon === 'step' && next === undefined)
+  })
 }

@@ -1,7 +1,6 @@
 /** Tells whether an entry is committed or can never be, and waits for the line that decides it. */
 import { commonPrefix, type EntryFact } from '../LeaderLogs.ts'
 import type { MonitorState } from '../MonitorState.ts'
-import { WINDOW_SIZE } from '../Window.ts'
 
 /** An entry is `lost` if it conflicts with a committed entry, at its own index or before it. */
 export type EntryFate = 'committed' | 'lost' | 'open'
@@ -22,77 +21,56 @@ export const fateOf = (monitor: MonitorState, { term, index }: EntryFact): Entry
   return index > lostAfter ? 'lost' : 'open'
 }
 
-/** The reason that a watch ends: its entry is no longer open, the trace has ended, or a limit is reached. */
-export type WatchEnding = 'decided' | 'end' | 'limit'
-
-type Watcher = (ending: WatchEnding) => void
-
-export interface FateWatch {
-  /** Calls `watcher` once, when an open entry is committed or lost, or can no longer be watched. */
-  readonly add: (entry: EntryFact, watcher: Watcher) => void
-  /** Calls the watchers whose entries are no longer open. Call it after each line. */
-  readonly update: () => void
-  /** Calls all remaining watchers. */
-  readonly finish: () => void
+/** Holds items until their entries are no longer open. */
+export interface FateWatch<Item> {
+  readonly add: (entry: EntryFact, item: Item) => void
+  /** Removes and returns the items whose entries are committed or lost. Call it after each line. */
+  readonly takeDecided: () => readonly Item[]
+  readonly remaining: () => readonly Item[]
 }
 
-interface WatchedTerm {
-  readonly byIndex: Map<number, Watcher[]>
+interface WatchedTerm<Item> {
+  readonly byIndex: Map<number, Item[]>
   committedThrough: number
   lostAfter: number
 }
 
-/** Each line costs time for each watched term. A commit in a later term decides all of a term's entries. */
-const MAX_TERMS = 16
-const MAX_WATCHERS = 2 * WINDOW_SIZE
+/** Returns the indexes that may have been decided since the last call, and updates the term's bounds. */
+const advance = (watched: WatchedTerm<unknown>, bounds: ReturnType<typeof boundsOf>) => {
+  const { byIndex, committedThrough: from, lostAfter } = watched
+  const length = bounds.committedThrough - from
+  Object.assign(watched, bounds)
+  // Visiting every item at each commit would take quadratic time for a large batch.
+  return bounds.lostAfter < lostAfter || length > byIndex.size
+    ? byIndex.keys()
+    : Array.from({ length }, (_, k) => from + 1 + k)
+}
 
-export const createFateWatch = (monitor: MonitorState): FateWatch => {
-  const terms = new Map<number, WatchedTerm>()
-  let size = 0
-  const release = ({ byIndex }: WatchedTerm, index: number, ending: WatchEnding): void => {
-    const watchers = byIndex.get(index) ?? []
-    byIndex.delete(index)
-    size -= watchers.length
-    for (const watcher of watchers) watcher(ending)
-  }
-  const abandon = (term: number, watched: WatchedTerm, ending: WatchEnding): void => {
-    terms.delete(term)
-    for (const index of watched.byIndex.keys()) release(watched, index, ending)
-  }
-  const updateTerm = (term: number, watched: WatchedTerm): void => {
-    const { committedThrough, lostAfter } = boundsOf(monitor, term)
-    const { byIndex, committedThrough: from } = watched
-    // Visiting every watcher at each commit would take quadratic time for a large batch.
-    const visitsAll = lostAfter < watched.lostAfter || committedThrough - from > byIndex.size
-    Object.assign(watched, { committedThrough, lostAfter })
-    if (visitsAll) {
-      for (const index of byIndex.keys())
-        if (index <= committedThrough || index > lostAfter) release(watched, index, 'decided')
-    } else
-      for (let index = from + 1; index <= committedThrough; index++)
-        release(watched, index, 'decided')
-    if (byIndex.size === 0) terms.delete(term)
-  }
+/** Each line costs time for this many terms. The items of any others wait for their turn, or for the end. */
+const MAX_TERMS = 16
+
+export const createFateWatch = <Item>(monitor: MonitorState): FateWatch<Item> => {
+  const terms = new Map<number, WatchedTerm<Item>>()
   return {
-    add: ({ term, index }, watcher) => {
-      if (size >= MAX_WATCHERS) return watcher('limit')
-      const watched: WatchedTerm = terms.get(term) ?? {
-        byIndex: new Map(),
-        ...boundsOf(monitor, term),
-      }
+    add: ({ term, index }, item) => {
+      const watched = terms.get(term) ?? { byIndex: new Map(), ...boundsOf(monitor, term) }
       terms.set(term, watched)
-      const watchers = watched.byIndex.get(index) ?? []
-      watched.byIndex.set(index, watchers)
-      watchers.push(watcher)
-      size++
+      const items = watched.byIndex.get(index) ?? []
+      watched.byIndex.set(index, items)
+      items.push(item)
     },
-    update: () => {
-      for (const [term, watched] of terms)
-        if (terms.size > MAX_TERMS) abandon(term, watched, 'limit')
-        else updateTerm(term, watched)
+    takeDecided: () => {
+      const decided: Item[][] = []
+      for (const [term, watched] of terms.entries().take(MAX_TERMS)) {
+        for (const index of advance(watched, boundsOf(monitor, term))) {
+          if (index > watched.committedThrough && index <= watched.lostAfter) continue
+          decided.push(watched.byIndex.get(index) ?? [])
+          watched.byIndex.delete(index)
+        }
+        if (watched.byIndex.size === 0) terms.delete(term)
+      }
+      return decided.flat()
     },
-    finish: () => {
-      for (const [term, watched] of terms) abandon(term, watched, 'end')
-    },
+    remaining: () => [...terms.values()].flatMap(({ byIndex }) => [...byIndex.values()].flat()),
   }
 }

@@ -2,34 +2,60 @@
  * The rule that a read returns the state at its index. A step may apply more entries after it has evaluated
  * a read, so that index is any from the one that the read must cover through the server's lastApplied.
  */
-import { hashOfText } from '../../trace/Digest.ts'
+import { hashOfJson, hashOfText } from '../../trace/Digest.ts'
 import { show } from '../../trace/explain.ts'
-import { createKnownEffects, type ExecutedEntry, opaque, type OpaqueValue } from './Executions.ts'
-import { assuming, locationOf, type TraceLocation } from '../Findings.ts'
+import { locationOf } from '../Findings.ts'
 import type { MonitoredStep, ServedValue } from '../MonitoredStep.ts'
-import type { ResultContext } from './ResultContext.ts'
+import { mayBeRealTime } from '../MonitorState.ts'
 import { createHashWindow } from '../Window.ts'
+import type { RuleAttempt } from './Agenda.ts'
+import { createKnownEffects, type ExecutedEntry } from './Executions.ts'
+import type { ResultContext } from './ResultContext.ts'
+import { type OpaqueValue, showDiffering } from './Values.ts'
 
-/** The value of a key from an index on. */
+/** The value of a key from an index on. Index 0 has none, because all unwritten keys share theirs. */
 interface Version {
   readonly index: number
-  readonly value: OpaqueValue
+  readonly value?: OpaqueValue
 }
 
 /** The number of versions that are kept per key, at least, so that each read costs constant time. */
 const MAX_VERSIONS = 512
 
-export const createReadValueCheck = ({ monitor, commands, agenda }: ResultContext) => {
+/** The values that maps commonly give for a missing key. */
+const EMPTY = new Set([null, '', 0, false, [], {}].map(hashOfJson))
+
+/** Tracks the one value of all unwritten keys. Unless the header declares it, the first read of one sets it. */
+const createInitialValue = ({ monitor: { header }, opaque }: ResultContext) => {
+  let known = 'initialValue' in header ? opaque(header.initialValue, undefined) : undefined
+  let isCertain = known !== undefined
+  let firstKey: string | undefined
+  return {
+    get: (): OpaqueValue | undefined => known,
+    /** Notes a read of an unwritten key. Returns false if its value may be from a write that is not committed. */
+    confirm: (key: string, value: OpaqueValue): boolean => {
+      known ??= value
+      firstKey ??= key
+      return (isCertain ||= EMPTY.has(value.hash) || key !== firstKey)
+    },
+  }
+}
+
+export const createReadValueCheck = (context: ResultContext) => {
+  const { monitor, commands, agenda, opaque } = context
   /** For each key's hash, its latest versions in log order. */
   const keys = createHashWindow<Version[]>()
   const effects = createKnownEffects(commands)
+  const initial = createInitialValue(context)
   let highest = 0
+  const versionsOf = (hash: number): Version[] =>
+    keys.get(hash) ?? (keys.mayHaveForgotten(hash) ? [] : [{ index: 0 }])
   const execute = ({ index, skipped, writes, at }: ExecutedEntry): void => {
     if (writes !== undefined || skipped === true) effects.add(index)
     highest = Math.max(highest, index)
     for (const [key, value] of Object.entries(writes ?? {})) {
       const hash = hashOfText(key)
-      const versions = versionsOf(hash, at)
+      const versions = versionsOf(hash)
       const position = versions.findLastIndex((version) => version.index < index) + 1
       // A write that is logged late must not stand in for the later ones that have been forgotten.
       if (position === 0 && index < highest) continue
@@ -38,39 +64,52 @@ export const createReadValueCheck = ({ monitor, commands, agenda }: ResultContex
       if (versions.length > 2 * MAX_VERSIONS) versions.splice(0, MAX_VERSIONS)
     }
   }
-  const versionsOf = (hash: number, at: TraceLocation): Version[] =>
-    keys.get(hash) ?? (keys.mayHaveForgotten(hash) ? [] : [{ index: 0, value: opaque(null, at) }])
-  const check = (step: MonitoredStep, served: ServedValue): void => {
-    const { read, index, required, begunAt } = served
-    const { id: server } = step.server
+  const check = (step: MonitoredStep, { read, begun }: ServedValue): void => {
+    const { commitIndex, lastApplied: index = commitIndex } = step.state
     const { key = '' } = read
-    const value = opaque(read.value, locationOf(step.at))
-    const subject = `${server} served read ${show(read.id)}${key === '' ? '' : ` of the key ${show(key)}`}`
-    const hash = hashOfText(key)
-    agenda.settle('ReadMatchesState', step, value.at, () => {
+    const [at, hash] = [locationOf(step.at), hashOfText(key)]
+    const value = opaque(read.value, at)
+    const subject = `${step.server.id} served read ${show(read.id)}${key === '' ? '' : ` of the key ${show(key)}`}`
+    const fits = (version: Version): boolean =>
+      (version.value ?? initial.get() ?? value).hash === value.hash
+    /** Compares the value with the key's versions from the index `required` on. */
+    const judge = (required = begun?.own): RuleAttempt => {
       if (index === undefined) return 'lastApplied'
-      const versions = versionsOf(hash, value.at)
+      const versions = versionsOf(hash)
       const from = Math.min(index, required?.index ?? 0)
       const last = versions.findLastIndex((version) => version.index <= index)
       const first = versions.findLastIndex(
-        (version, k) => k <= last && (version.index <= from || version.value.hash === value.hash),
+        (version, k) => k <= last && (version.index <= from || fits(version)),
       )
       const [oldest, newest] = [versions[first], versions[last]]
       if (oldest === undefined || newest === undefined) return 'limit'
       if (oldest.index < effects.lastUnknown(index)) return 'applied'
-      if (oldest.value.hash === value.hash) {
+      if (fits(oldest) && (oldest.index > 0 || initial.confirm(key, value)))
         // An earlier value is fresh only if the lines show every commit that preceded the read.
-        if (first === last) return true
-        return begunAt === undefined ? 'readStart' : monitor.order === 'real-time' || 'order'
+        return first === last || (begun ? monitor.order === 'real-time' || 'order' : 'readStart')
+      const expected = fits(oldest) ? undefined : (newest.value ?? initial.get())
+      const shown = showDiffering(value, expected)
+      const reason = expected
+        ? `the value at index ${index} is ${showDiffering(expected, value)}` +
+          (first === last ? '' : `, and was never ${shown} from index ${from} on`)
+        : `no entry through index ${index} writes that value`
+      return {
+        evidence: () => [
+          `${subject} with the value ${shown}, but ${reason}.`,
+          expected?.at,
+          required?.at,
+          begun?.at,
+          at,
+        ],
+        unless: expected ? undefined : 'initialValue',
+        assumes: required === begun?.own ? [] : ['real-time'],
       }
-      return [
-        `${subject} with the value ${value.shown}, but the value at index ${index} is ${newest.value.shown}` +
-          (first === last ? '.' : `, and was never ${value.shown} from index ${from} on.`),
-        newest.index > 0 ? newest.value.at : undefined,
-        required?.at,
-        begunAt,
-        assuming(value.at, served.assumes),
-      ]
+    }
+    agenda.settle('ReadMatchesState', step, at, () => {
+      const strict = mayBeRealTime(monitor) ? judge(begun?.required) : judge()
+      // A value that is wrong in every order of the lines is the better finding.
+      const loose = typeof strict === 'object' ? judge() : strict
+      return typeof loose === 'object' && !('unless' in loose && loose.unless) ? loose : strict
     })
   }
   return { execute, check }

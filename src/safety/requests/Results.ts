@@ -8,16 +8,17 @@
  * The log gives the order of the commands, so values are checked without a search for a linearization.
  */
 import { createAgenda } from './Agenda.ts'
+import { createArrivals } from './Arrivals.ts'
 import { createCommandIndex } from './Commands.ts'
 import { createDuplicateCheck } from './Duplicates.ts'
 import { createExecutions } from './Executions.ts'
-import { createFailureCheck } from './Failures.ts'
-import { createFateWatch } from './Fates.ts'
+import { checkFailure } from './Failures.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
 import type { MonitorState } from '../MonitorState.ts'
 import { createReadValueCheck } from './ReadValues.ts'
-import { checkResponse } from './Responses.ts'
+import { createResponseCheck } from './Responses.ts'
 import { createSuccessCheck } from './Successes.ts'
+import { createValueStore } from './Values.ts'
 
 export interface ResultCheck {
   /** Checks a step's results, and the earlier ones that it decides. Call it after its commits are recorded. */
@@ -28,34 +29,35 @@ export interface ResultCheck {
 export const createResultCheck = (monitor: MonitorState): ResultCheck => {
   const { logged } = monitor
   const commands = createCommandIndex(monitor)
-  const watch = createFateWatch(monitor)
   const agenda = createAgenda(monitor)
-  const context = { monitor, commands, watch, agenda }
+  const arrivals = createArrivals(monitor)
+  const context = { monitor, commands, agenda, arrivals, opaque: createValueStore() }
   const checkSuccesses = createSuccessCheck(context)
-  const checkFailures = createFailureCheck(context)
   const duplicates = createDuplicateCheck(context)
   const reads = createReadValueCheck(context)
-  const executions = createExecutions(monitor, commands, (entry, step) => {
+  const executions = createExecutions(context, (entry, step) => {
     if (entry.isFirst) duplicates.execute(entry, step)
+    responses.execute(entry)
     reads.execute(entry)
   })
+  const responses = createResponseCheck(context, executions, duplicates.isExecuted)
   return {
     add: (step) => {
       commands.add(step)
       duplicates.add(step)
       if (logged.applied) executions.add(step)
-      if (logged.results) watch.update()
       agenda.resume(step)
       for (const served of step.servedValues ?? []) reads.check(step, served)
       if (!logged.results) return
+      const { succeeded = [], failed = [] } = step.line.results ?? {}
       checkSuccesses(step)
-      checkFailures(step)
-      for (const success of step.line.results?.succeeded ?? [])
-        if (typeof success !== 'string') checkResponse(context, executions, step, success)
+      for (const command of failed) checkFailure(context, step, command)
+      for (const success of succeeded)
+        if (typeof success !== 'string') responses.check(step, success)
     },
     finish: () => {
+      if (logged.results) commands.finish()
       agenda.finish()
-      watch.finish()
       duplicates.finish()
     },
   }

@@ -3,7 +3,12 @@ import { acknowledgmentsOf, replicasOf } from '../Commitment.ts'
 import { refuteByQuorum } from '../EarlierCommits.ts'
 import { assuming, type TraceLocation } from '../Findings.ts'
 import { commonPrefix, type EntryFact, logOf } from '../LeaderLogs.ts'
-import type { MonitorState, QuorumClaim, ServerFacts } from '../MonitorState.ts'
+import {
+  mayBeRealTime,
+  type MonitorState,
+  type QuorumClaim,
+  type ServerFacts,
+} from '../MonitorState.ts'
 import { commitConfigurations, possibleConfigurations } from '../Quorums.ts'
 import { isQuorum } from '../Voters.ts'
 
@@ -105,7 +110,7 @@ export const quorumFor = (
     return leaderClaim(monitor, success, entry, ledTerm)
   // A follower may have the result from a message that the trace does not show, so the lines of the
   // replicas may come later unless the order is real-time.
-  if (monitor.order !== 'real-time' && !atEnd) return undefined
+  if (!mayBeRealTime(monitor) && !atEnd) return undefined
   return {
     ...replicasOf(monitor, { ...entry, at: assuming(at, atEnd ? [] : ['real-time']) }),
     rule: SUCCESS_RULE,

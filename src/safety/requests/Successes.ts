@@ -1,13 +1,14 @@
 /** The rule that a command whose client was given a success is committed. */
 import { hashOfText } from '../../trace/Digest.ts'
-import { allCausesRead } from './Agenda.ts'
-import { fateOf } from './Fates.ts'
-import { assuming, check, type FactAssumption, locationOf, recordGap } from '../Findings.ts'
+import { commandOf } from '../../trace/Requests.ts'
+import { locationOf } from '../Findings.ts'
 import type { CoverageGap } from '../Gaps.ts'
 import { commonPrefix, type EntryFact } from '../LeaderLogs.ts'
 import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
 import type { MonitorState } from '../MonitorState.ts'
-import { checkQuorum, logsAllServers } from '../Quorums.ts'
+import { type Assumptions, checkQuorum } from '../Quorums.ts'
+import type { Horizon, RuleAttempt } from './Agenda.ts'
+import { fateOf } from './Fates.ts'
 import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
 import {
   describeSuccess,
@@ -16,7 +17,6 @@ import {
   showsQuorum,
   SUCCESS_RULE,
 } from './SuccessQuorums.ts'
-import { commandOf } from '../../trace/Requests.ts'
 
 const copiesOf = ({ commands }: ResultContext, { hash }: ReportedSuccess) =>
   commands.find(hash)?.byTerm ?? []
@@ -29,12 +29,7 @@ const findUnknownEntries = ({ commands }: ResultContext, { hash }: ReportedSucce
   return command.isPartial ? 'limit' : undefined
 }
 
-const countGap = ({ monitor }: ResultContext, success: ReportedSuccess, gap: CoverageGap): void => {
-  recordGap(monitor.findings, [SUCCESS_RULE], gap, success.at)
-  success.isCounted = true
-}
-
-/** Counts the success as true if the lines show that its entry was committed in time. Returns true if so. */
+/** Returns true if the lines show that an entry of the success was committed in time. */
 const confirm = (context: ResultContext, success: ReportedSuccess): boolean => {
   const { monitor } = context
   const isCommitted = (entry: EntryFact | undefined): boolean =>
@@ -49,7 +44,6 @@ const confirm = (context: ResultContext, success: ReportedSuccess): boolean => {
   const own = waiting.findLast(({ entries, succeeded }) => isCommitted(entries[succeeded]))
   if (own !== undefined) own.succeeded++
   else if (waiting.length > 0 || !all.some(({ entries }) => isCommitted(entries[0]))) return false
-  if (!success.isCounted) monitor.findings.counts[SUCCESS_RULE].held++
   // A later read must reflect the command, even on a leader that has committed it but not applied it yet.
   const { server, at } = success
   const index = Math.min(...all.map(({ entries }) => entries[0].index))
@@ -97,55 +91,70 @@ const refuteByReplicas = (context: ResultContext, success: ReportedSuccess, atEn
 }
 
 /**
- * Returns the assumptions under which every entry that the success can be about has been read, or undefined if
- * one may follow. A server that is no longer the leader may have forwarded the command to its successor.
+ * Returns assumptions under which every entry that the success can be about has been read, even if some servers
+ * are not logged. A server that is no longer the leader may have forwarded the command to its successor.
  */
 const allAttemptsRead = (
   monitor: MonitorState,
   success: ReportedSuccess,
   { term, index }: EntryFact,
-  atEnd: boolean,
-): readonly FactAssumption[] | undefined => {
+  horizon: Horizon,
+): Assumptions => {
   if (success.ledTerm === term) return []
   if (monitor.order === 'real-time') return ['real-time']
   const isOwnCommit = leaderIn(monitor, term) === success.server.id && index <= success.commitIndex
   if (monitor.order === 'causal' && isOwnCommit) return ['causal']
-  if (!atEnd) return undefined
-  if (monitor.order === 'causal' || isOwnCommit) return []
-  return logsAllServers(monitor) ? ['steps'] : undefined
+  return horizon === 'end' && (monitor.order === 'causal' || isOwnCommit) ? [] : undefined
 }
 
-/** Reports a success whose command is in no entry. Returns false if the lines may not show that entry. */
-const reportAbsence = (context: ResultContext, success: ReportedSuccess, atEnd: boolean) => {
-  const { monitor, commands } = context
-  const assumed = allCausesRead(monitor, atEnd ? 'end' : 'step')
-  if (!assumed || !commands.knowsAll() || commands.mayHaveForgotten(success.hash)) return false
-  if (commands.claimUnnamed(success.hash)) return false
-  check(monitor.findings, SUCCESS_RULE, false, () => [
-    `${success.server.id} reported that the command ${success.shown} had succeeded, but no entry has that command. If it has another name in the log, use that name in "results".`,
-    assuming(success.at, assumed),
-  ])
-  return true
+/**
+ * Judges a success whose command is in no entry.
+ *
+ * @param names the names of such successes so far. Each configuration or registration can account for one.
+ */
+const judgeAbsence = (
+  { monitor, commands }: ResultContext,
+  { server, shown, hash, at }: ReportedSuccess,
+  horizon: Horizon,
+  names: Set<number>,
+): RuleAttempt => {
+  if (commands.mayHaveForgotten(hash)) return 'limit'
+  if (commands.hidesCommands()) return 'unknownCommands'
+  // Unless the order is real-time, the command's own entry may still follow.
+  const mayBeUnnamed = names.has(hash) || names.size < commands.unnamedEntries()
+  if (mayBeUnnamed && (horizon === 'end' || monitor.order === 'real-time')) names.add(hash)
+  return {
+    evidence: () => [
+      `${server.id} reported that the command ${shown} had succeeded, but no entry has that command. If it has another name in the log, use that name in "results".`,
+      at,
+    ],
+    unless: commands.knowsAll() ? (mayBeUnnamed ? 'unnamedEntry' : undefined) : 'unknownCommands',
+  }
 }
 
-/** Reports a success whose entries are all lost. Returns false if a later line may show another one. */
-const reportLoss = (context: ResultContext, success: ReportedSuccess, atEnd: boolean): boolean => {
+/** Judges a success whose entries are all lost. `entry` is the first of those from the latest term. */
+const judgeLoss = (
+  context: ResultContext,
+  success: ReportedSuccess,
+  entry: EntryFact,
+  horizon: Horizon,
+): RuleAttempt => {
   const { monitor } = context
-  const { findings, logs, committed } = monitor
-  const entry = copiesOf(context, success).at(-1)?.entries[0]
-  if (entry === undefined) return reportAbsence(context, success, atEnd)
-  const assumed = allAttemptsRead(monitor, success, entry, atEnd)
-  if (!committed || !assumed || findUnknownEntries(context, success)) return false
-  const { most, witness } = commonPrefix(logs, committed.term, entry.term)
-  check(findings, SUCCESS_RULE, false, () => [
-    `${describeSuccess(success, entry)} is lost, because another entry is committed at index ${most + 1}.`,
-    entry.at,
-    ...witness,
-    committed.at,
-    assuming(success.at, assumed),
-    atEnd ? undefined : findings.at,
-  ])
-  return true
+  const { logs, committed } = monitor
+  const unknown = findUnknownEntries(context, success)
+  const { most, witness } = commonPrefix(logs, committed?.term, entry.term)
+  return {
+    evidence: () => [
+      `${describeSuccess(success, entry)} is lost, because another entry is committed at index ${most + 1}.`,
+      entry.at,
+      ...witness,
+      committed?.at,
+      success.at,
+      horizon === 'end' ? undefined : monitor.findings.at,
+    ],
+    unless: unknown && (unknown === 'limit' ? 'repeatedCommand' : 'unknownCommands'),
+    assumes: allAttemptsRead(monitor, success, entry, horizon),
+  }
 }
 
 /** Returns the reason that a success is neither confirmed nor refuted. */
@@ -172,64 +181,63 @@ const successIn = (step: MonitoredStep, command: string): ReportedSuccess => ({
   server: step.server,
   hash: hashOfText(command),
   shown: showCommand(command),
-  ledTerm: onlyConcernsClients(step.line) ? undefined : step.ledTerm,
+  ledTerm: undefined,
   commitIndex: commitIndexIn(step),
   isCounted: false,
   at: locationOf(step.at),
 })
 
-/** Follows a success until one of its entries is committed, or all are lost. */
-const follow = (context: ResultContext, success: ReportedSuccess, atEnd: boolean): void => {
-  const { monitor, watch, agenda } = context
+/** Follows an unconfirmed success until one of its entries is committed, or all are lost. */
+const follow = (
+  context: ResultContext,
+  success: ReportedSuccess,
+  horizon: Horizon,
+  names: Set<number>,
+): RuleAttempt => {
   const entries = copiesOf(context, success).map((copies) => copies.entries[0])
-  const fates = entries.map((entry) => fateOf(monitor, entry))
-  const isLost = fates.every((fate) => fate === 'lost')
-  if (isLost && reportLoss(context, success, atEnd)) return
-  // With one file per server, an entry may be read only after the line with its result.
-  const retry = monitor.order === 'per-server' ? judge : follow
-  if (isLost && !atEnd && agenda.defer(SUCCESS_RULE, 'end', () => retry(context, success, true)))
-    return
-  if (isLost || !success.isCounted) countGap(context, success, gapOf(context, success))
-  const open = entries[fates.indexOf('open')]
-  if (open === undefined || fates.includes('committed')) return
-  if (atEnd) return refuteByReplicas(context, success, true)
-  watch.add(open, (ending) =>
-    ending === 'limit'
-      ? countGap(context, success, 'limit')
-      : follow(context, success, ending === 'end'),
-  )
-}
-
-const judge = (context: ResultContext, success: ReportedSuccess, atEnd: boolean): void => {
-  if (confirm(context, success)) return
-  if (!atEnd) checkReplicas(context, success)
-  follow(context, success, atEnd)
+  const fates = entries.map((entry) => fateOf(context.monitor, entry))
+  const last = entries.at(-1)
+  if (last === undefined) return judgeAbsence(context, success, horizon, names)
+  if (fates.every((fate) => fate === 'lost')) return judgeLoss(context, success, last, horizon)
+  const until = fates.includes('committed') ? undefined : entries[fates.indexOf('open')]
+  if (until !== undefined && horizon === 'end') refuteByReplicas(context, success, true)
+  return { gap: success.isCounted ? undefined : gapOf(context, success), until }
 }
 
 /** Returns a function that checks the successes that a step reports, now or when a later line decides them. */
 export const createSuccessCheck = (context: ResultContext) => {
+  const { monitor, agenda } = context
+  const names = new Set<number>()
   let steps = 0
-  /** Treats a success that precedes the line of a step as a part of that step. */
-  const postpone = (success: ReportedSuccess): void => {
-    if (confirm(context, success)) return
-    refuteByReplicas(context, success, false)
-    const unsupportedAt = precedesQuorum(context, success) ? steps : Infinity
-    const resume = (step: MonitoredStep | undefined): void => {
-      if (step === undefined) return follow(context, success, true)
-      success.commitIndex = Math.max(success.commitIndex, commitIndexIn(step))
-      success.ledTerm = step.ledTerm
+  const check = (step: MonitoredStep, success: ReportedSuccess): void => {
+    let isPostponed = false
+    /** The number of steps that had been read when the success was known to lack a quorum. */
+    let unsupportedAt = Infinity
+    agenda.settle(SUCCESS_RULE, step, success.at, (horizon, current) => {
+      // A success that precedes the line of a step is a part of that step.
+      const isOwnStep =
+        horizon === 'step' && current !== undefined && (isPostponed || current === step)
+      if (isOwnStep) {
+        isPostponed = false
+        success.commitIndex = Math.max(success.commitIndex, commitIndexIn(current))
+        success.ledTerm = current.ledTerm
+      }
+      // With one file per server, an entry may be read only after the line with its result.
+      const mayConfirm = isOwnStep || horizon === 'line' || monitor.order === 'per-server'
       // The commit may rest on a replica that another server stored only after the client was told.
-      if (unsupportedAt < steps) countGap(context, success, gapOf(context, success))
-      judge(context, success, false)
-    }
-    if (!context.agenda.defer(SUCCESS_RULE, success.server, resume))
-      countGap(context, success, 'limit')
+      if (mayConfirm && !success.isCounted && confirm(context, success))
+        return unsupportedAt >= steps || { gap: gapOf(context, success) }
+      if (isOwnStep) checkReplicas(context, success)
+      if (horizon !== 'line') return follow(context, success, horizon, names)
+      isPostponed = true
+      refuteByReplicas(context, success, false)
+      if (precedesQuorum(context, success)) unsupportedAt = steps
+      return 'unconfirmedSuccess'
+    })
   }
   return (step: MonitoredStep): void => {
-    const isAlone = onlyConcernsClients(step.line)
-    if (!isAlone) steps++
+    if (!onlyConcernsClients(step.line)) steps++
     for (const result of step.line.results?.succeeded ?? [])
-      if (isAlone) postpone(successIn(step, commandOf(result)))
-      else judge(context, successIn(step, commandOf(result)), false)
+      check(step, successIn(step, commandOf(result)))
   }
 }

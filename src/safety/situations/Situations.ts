@@ -82,6 +82,7 @@ export const SITUATIONS_BY_RULE: Readonly<Record<SafetyRule, readonly Situation[
   ExecutedAtMostOnce: [],
   ResponseMatchesEntry: [],
   ReadMatchesState: [],
+  AnsweredAtMostOnce: [],
   TermMonotonicity: ['restart-after-new-term'],
   SingleVote: ['second-candidate'],
   VoteRetention: ['restart-after-vote'],

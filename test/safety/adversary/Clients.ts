@@ -12,6 +12,7 @@ export const CLIENT_RULES = [
   'ExecutedAtMostOnce',
   'ResponseMatchesEntry',
   'ReadMatchesState',
+  'AnsweredAtMostOnce',
 ] as const
 
 export type OracleRule = Exclude<SafetyRule, (typeof CLIENT_RULES)[number]>
@@ -27,7 +28,7 @@ export const withClients = (
   server: TrueServer,
   before: TrueServer,
   served: readonly string[],
-  { succeeded }: TrueResults,
+  { succeeded, forwarded }: TrueResults,
 ): TraceLine => {
   const commands = commandsOf(server)
   const valueOf = (key: string) =>
@@ -35,9 +36,12 @@ export const withClients = (
   const applied = commands
     .filter(({ index }) => index > before.applied.length)
     .map(({ command, index }) => ({ index, response: index, writes: { [keyOf(command)]: index } }))
+  const arrived = [line.args?.v, ...forwarded.map(({ entry }) => entry.value)].filter(
+    (command) => typeof command === 'string',
+  )
   const results = {
     ...line.results,
-    ...(line.args?.v !== undefined && { arrived: [line.args.v] }),
+    ...(arrived.length > 0 && { arrived }),
     ...(line.results && {
       succeeded: succeeded.map(({ entry, index }) => ({
         command: entry.value ?? '',

@@ -5,9 +5,11 @@ import { type AdversaryWorld, termAt, type TrueServer, type WaitingCommand } fro
 export interface TrueResults {
   readonly succeeded: readonly WaitingCommand[]
   readonly failed: readonly WaitingCommand[]
+  /** The successes whose clients have asked a follower. */
+  readonly forwarded: readonly WaitingCommand[]
 }
 
-type Outcome = keyof TrueResults | 'unknown' | undefined
+type Outcome = 'succeeded' | 'failed' | 'unknown' | undefined
 
 /** Returns the number of servers that a leader knows to have stored the entry at `index`. */
 const countReplicas = ({ peers, synced }: TrueServer, index: number): number =>
@@ -67,7 +69,7 @@ export const respond = (
     .map((entry, k) => ({ entry, index: k + 1 }))
     .slice(forwards ? before.applied.length : Infinity)
     .filter(({ entry }) => entry.value && !waiting.some((each) => each.entry === entry))
-  return { succeeded: [...having('succeeded'), ...forwarded], failed: having('failed') }
+  return { succeeded: [...having('succeeded'), ...forwarded], failed: having('failed'), forwarded }
 }
 
 const valuesOf = (commands: readonly WaitingCommand[]): readonly string[] =>

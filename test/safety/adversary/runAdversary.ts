@@ -200,6 +200,6 @@ export const runAdversary = (
     if (dice.chance(partitionRate * (server.log === before.log ? 1 : 4))) network.repartition()
   }
   const complete = [...(header.complete ?? []), 'arrivals' as const]
-  const clients = { header: { ...header, complete }, lines: clientLines }
+  const clients = { header: { ...header, complete, initialValue: null }, lines: clientLines }
   return { header, lines, switches, broken: oracle.broken, clients }
 }
