@@ -101,11 +101,17 @@ export const hashOfJson = (value: unknown): number => {
 /** The length of the longest string that `abridged` keeps. */
 const MAX_KEPT_LENGTH = 32
 
-/** Returns a short scalar as it is, and a digest of any other JSON value, so that a trace stays small. */
-export const abridged = (value: unknown): unknown =>
-  isContainer(value) || (typeof value === 'string' && value.length > MAX_KEPT_LENGTH)
-    ? `#${hashOf(value, undefined).toString(16)}`
-    : value
+const isKept = (value: unknown): boolean =>
+  typeof value === 'string'
+    ? value.length <= MAX_KEPT_LENGTH
+    : value === null || typeof value === 'boolean' || Number.isFinite(value)
+
+/**
+ * Returns a short JSON scalar as it is, null for undefined, and a digest of any other value. A trace then stays
+ * small, and has no value that JSON would drop, reject or write as another, such as NaN.
+ */
+export const abridged = (value: unknown = null): unknown =>
+  isKept(value) ? value : `#${hashOf(value, undefined).toString(16)}`
 
 /**
  * Returns a digest of a state machine's state and sessions, which depends only on their JSON values.

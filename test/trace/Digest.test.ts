@@ -78,3 +78,12 @@ test('a digest does not read the parts of the state that it has already seen', (
 testProp('hashOfJson is the hash that a digest shows', [fc.array(fc.jsonValue())], (t, value) => {
   t.is(abridged(value), `#${hashOfJson(value).toString(16)}`)
 })
+
+test('abridged values survive JSON, and different ones stay different', (t) => {
+  const values = [null, NaN, Infinity, 2n ** 60n, 0, false, '', 'x'.repeat(33), []].map((value) =>
+    abridged(value),
+  )
+  t.deepEqual(JSON.parse(JSON.stringify(values)), values)
+  t.is(new Set(values).size, values.length)
+  t.is(abridged(), null)
+})
