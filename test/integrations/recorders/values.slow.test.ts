@@ -173,7 +173,7 @@ for (const [language, program] of Object.entries(programs))
     }
     const { status, stdout, stderr } = check()
     t.is(status, 2)
-    t.regex(stdout + stderr, /s1\.ndjson:5.*recorderError/)
+    t.regex(stdout + stderr, /s1\.ndjson:5: the recorder refused a value/)
   })
 
 test('the TypeScript recorder omits an undefined field unless it holds a value, and refuses no note', (t) => {
