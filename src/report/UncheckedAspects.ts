@@ -156,10 +156,11 @@ export const uncheckedAspects = (
   { actions }: CoverageReport,
   { rules }: SafetyResult,
 ): readonly string[] => {
-  const { Restart = 0 } = actions
+  const { Restart = 0, ServeRead = 0, ServeLeaseRead = 0 } = actions
   const isExercised = (rule: SafetyRule): boolean => rules[rule].status !== 'not exercised'
   return [
-    ...(isExercised('ReadFreshness') && !isExercised('ReadMatchesState')
+    ...((ServeRead + ServeLeaseRead > 0 || isExercised('ReadFreshness')) &&
+    !isExercised('ReadMatchesState')
       ? ['the values that reads returned (log each as "value" in reads.served)']
       : []),
     ...(options.includes('Compaction') &&

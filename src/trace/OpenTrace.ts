@@ -13,8 +13,6 @@ export interface NumberedLine {
 
 export interface OpenTrace {
   readonly header: TraceHeader
-  /** The header's seed without rounding, because two 64-bit seeds may round to the same number. */
-  readonly exactSeed?: string | undefined
   /**
    * The lines after the header, in batches. Iterate only once, with `for await`. Finishing or
    * leaving the loop closes the input.

@@ -56,15 +56,15 @@ export const checkerMutants: readonly SourceMutant[] = [
   {
     name: 'SessionLastIndexUnchecked',
     file: OBSERVATION,
-    passage: '({ clientId, ...session }',
-    replacement: '({ clientId, lastIndex, ...session }',
+    passage: 'const { clientId, ...session }',
+    replacement: 'const { clientId, lastIndex, ...session }',
     test: snapshots,
   },
   {
     name: 'SessionResponseUnchecked',
     file: OBSERVATION,
-    passage: '({ clientId, ...session }',
-    replacement: '({ clientId, response, ...session }',
+    passage: 'const { clientId, ...session }',
+    replacement: 'const { clientId, response, ...session }',
     test: snapshots,
   },
   {

@@ -99,20 +99,22 @@ const withJoin = test.macro(async (t, machine: ListMachine, expected: RegExp) =>
   }
   const first = await Promise.all(initialVoters.map(start))
   const clientId = await retry(first, (node) => node.openSession())
+  // The checker cannot tell a repeated command without a session from a retry.
+  let commands = 0
   // Propose until every snapshot has several commands, so that the fourth server needs one.
   while (!(await Promise.all(first.map(hasLargeSnapshot))).every(Boolean))
     await retry(first, async (node) => {
       const [inSession] = await Promise.all([
         node.propose(0, { clientId, sequenceNum: 1 }),
         node.openSession(),
-        ...Array.from({ length: 10 }, (_, k) => node.propose(k)),
+        ...Array.from({ length: 10 }, () => node.propose(++commands)),
       ])
       return inSession
     })
   await Promise.all(first.map((node) => node.stop()))
   const nodes = await Promise.all([...initialVoters, fourth].map(start))
   await retry(nodes, (node) => node.changeMembership({ voters: [fourth] }))
-  await retry(nodes, (node) => node.propose(10))
+  await retry(nodes, (node) => node.propose(++commands))
   await retry(nodes, (node) => node.read())
   await Promise.all(nodes.map((node) => node.stop()))
   const text = fs.readFileSync(join(trace, 'd@h_4.ndjson'), 'utf8')

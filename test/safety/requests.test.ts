@@ -216,6 +216,14 @@ test('a definite failure of a forwarded command forbids its execution, and an un
   t.is(executions(answering('unknown')), 'checked')
 })
 
+test('a retry that arrives after an execution on a line of its own does not justify it', (t) => {
+  const executes: TraceLine = { server: 's1', applied: [{ index: 2 }] }
+  t.is(
+    executions([arrive('a'), apply(1, 'a', {}), apply(2, 'a'), executes, arrive('a')]),
+    'violated',
+  )
+})
+
 test('"executed" shows that a retry was executed again after another command', (t) => {
   const retry = { value: 'a', clientId: 1, sequenceNum: 1 }
   const ending = (executed: string) => [

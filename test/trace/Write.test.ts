@@ -15,8 +15,11 @@ const backwards = (value: unknown): unknown => {
   )
 }
 
-const withoutNote = (value: unknown): unknown =>
-  JSON.parse(JSON.stringify(value), (key, item: unknown) => (key === 'note' ? undefined : item))
+/** Removes the fields whose values are opaque, and are therefore written as they are given. */
+const withoutOpaqueValues = (value: unknown): unknown =>
+  JSON.parse(JSON.stringify(value), (key, item: unknown) =>
+    key === 'note' || key === 'initialValue' ? undefined : item,
+  )
 
 testProp(
   'a serialized trace line parses to the original value',
@@ -30,7 +33,7 @@ testProp(
 
 testProp(
   'a serialized header does not depend on the key order of the input',
-  [accepted(TraceHeader.form).map(withoutNote)],
+  [accepted(TraceHeader.form).map(withoutOpaqueValues)],
   (t, header) => {
     const turned = backwards(header)
     t.true(TraceHeader.is(header) && TraceHeader.is(turned))

@@ -20,7 +20,7 @@ import type { InputProblem, TraceSource } from './TraceSources.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 
 /** A summary of a trace file's header and first lines. */
-export interface TracePreview extends Pick<OpenTrace, 'header' | 'exactSeed'> {
+export interface TracePreview extends Pick<OpenTrace, 'header'> {
   readonly source: TraceSource
   readonly file: string
   /** The servers that logged at least one of the previewed lines. */
@@ -32,13 +32,13 @@ export interface TracePreview extends Pick<OpenTrace, 'header' | 'exactSeed'> {
 /** Summarizes which servers appear in a trace file's first lines. */
 export const previewOf = (
   source: TraceSource,
-  { header, exactSeed }: OpenTrace,
+  { header }: OpenTrace,
   lines: readonly TraceLine[],
 ): TracePreview => {
   const servers = [...new Set(lines.map(({ server }) => server))]
   const senders = new Set(lines.flatMap(({ message }) => message?.source ?? []))
   const otherSenders = [...senders].filter((id) => !servers.includes(id))
-  return { source, file: source.file, header, exactSeed, servers, otherSenders }
+  return { source, file: source.file, header, servers, otherSenders }
 }
 
 export interface RunFile<Source = TraceSource> {
@@ -100,13 +100,11 @@ const sharedFields = (header: TraceHeader) => ({
   complete: (header.complete ?? []).toSorted(),
   membership: header.membership ?? null,
   initialValue: header.initialValue ?? null,
+  seed: header.seed ?? null,
 })
 
-/** Returns the JSON of each shared field and of the seed. */
-const sharedTexts = ({ header, exactSeed = 'null' }: TracePreview): Record<string, string> => ({
-  ...mapRecord(JSON.stringify)(sharedFields(header)),
-  seed: exactSeed,
-})
+const sharedTexts = ({ header }: TracePreview): Record<string, string> =>
+  mapRecord(JSON.stringify)(sharedFields(header))
 
 const findHeaderConflict = (first: TracePreview, other: TracePreview): InputProblem | undefined => {
   const given = sharedTexts(other)

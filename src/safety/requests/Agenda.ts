@@ -48,8 +48,18 @@ export type RuleAttempt = true | CoverageGap | Undecided | Contradiction
 type Attempt = (horizon: Horizon, step?: MonitoredStep) => RuleAttempt
 
 export interface Agenda {
-  /** Evaluates a rule for the line `at`: now, at the server's next step, as entries are decided, and at the end. */
-  readonly settle: (rule: SafetyRule, step: MonitoredStep, at: TraceLocation, by: Attempt) => void
+  /**
+   * Evaluates a rule for the line `at`: now, at the server's next step, as entries are decided, and at the end.
+   *
+   * @param horizon defaults to `line` if the line may precede that of its step
+   */
+  readonly settle: (
+    rule: SafetyRule,
+    step: MonitoredStep,
+    at: TraceLocation,
+    by: Attempt,
+    horizon?: Horizon,
+  ) => void
   /** Repeats the attempts that wait for this step. Call it after the step's commits are recorded. */
   readonly resume: (step: MonitoredStep) => void
   readonly finish: () => void
@@ -132,13 +142,8 @@ export const createAgenda = (monitor: MonitorState): Agenda => {
     else if (gap !== undefined) recordGap(findings, [task.rule], gap, task.at)
   }
   return {
-    settle: (rule, step, at, by) =>
-      attempt(
-        { rule, at, by },
-        onlyConcernsClients(step.line) ? 'line' : 'step',
-        step,
-        step.server,
-      ),
+    settle: (rule, step, at, by, horizon = onlyConcernsClients(step.line) ? 'line' : 'step') =>
+      attempt({ rule, at, by }, horizon, step, step.server),
     resume: (step) => {
       if (monitor.logged.results) for (const task of watch.takeDecided()) retry(task, 'step')
       const tasks = queues.get(step.server)

@@ -135,7 +135,8 @@ export const createDuplicateCheck = (context: ResultContext) => {
     // A client's retry arrives just like a new request with the same command.
     if (session === undefined && tally.executed.count > 1)
       recordGap(findings, [RULE], 'sessionless', at)
-    agenda.settle(RULE, step, at, (horizon) => judgeExecutions(arrivals, tally, at, horizon))
+    // The entry is committed, so its arrival cannot be in the server's next step. That of a retry could be.
+    agenda.settle(RULE, step, at, (now) => judgeExecutions(arrivals, tally, at, now), 'step')
   }
   const finish = (): void => {
     const applied = [...servers.values()].map(({ lastApplied }) => lastApplied?.index ?? 0)

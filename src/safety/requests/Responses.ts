@@ -128,8 +128,8 @@ export const createResponseCheck = (
       isCounted = true
       // A response that no execution produced is the rejection of a retry.
       if (others === 0 || counts.executions === 0) return true
-      if (arrived.count === 0 || counts.successes + others <= arrived.count + recovered)
-        return { gap: 'repeatedCommand' }
+      if (arrived.count === 0) return { gap: 'repeatedCommand' }
+      if (counts.successes + others <= arrived.count + recovered) return true
       const message = `${subject} ${showDiffering(value)}, which is another request's response.`
       return { evidence: () => [message, arrived.last, at], unless: 'repeatedCommand' }
     }

@@ -203,7 +203,7 @@ test(
   /with 2, which is another request's response/,
 )
 
-test('repeated commands leave the rules about executions and values partly checked', async (t) => {
+test('a command that runs again without a session may be a retry, so its rule is partly checked', async (t) => {
   const { code, report } = await check(
     counter([1, 2]),
     '--require',
@@ -212,7 +212,6 @@ test('repeated commands leave the rules about executions and values partly check
   )
   t.is(code, 3)
   t.regex(report, /ExecutedAtMostOnce: partly checked .*run again without a session/)
-  t.regex(report, /ResponseMatchesEntry: partly checked .*several entries with the same command/)
   t.is((await check(counter([1]), '--require', 'ExecutedAtMostOnce')).code, 0)
 })
 
