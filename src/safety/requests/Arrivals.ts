@@ -1,4 +1,5 @@
 /** Counts the arrivals of each command. Each arrival allows one answer, and one execution or definite failure. */
+import type { ByServer } from '../ByServer.ts'
 import { assuming, type TraceLocation } from '../Findings.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
 import type { MonitorState } from '../MonitorState.ts'
@@ -27,7 +28,8 @@ export interface RequestTally {
   readonly hash: number
   /** The command, as a message shows it. It is known once a line has listed it in `results`. */
   shown: string | undefined
-  readonly arrivedOn: string[]
+  /** For each server on which the command has arrived, its arrivals minus its answers. */
+  unanswered: ByServer<number>
   arrived: CountedEvents
   executed: CountedEvents
   failed: CountedEvents
@@ -78,7 +80,7 @@ export const createArrivals = (monitor: MonitorState) => {
       const tally = tallies.get(hash) ?? {
         hash,
         shown: undefined,
-        arrivedOn: [],
+        unanswered: undefined,
         arrived: NONE,
         executed: NONE,
         failed: NONE,

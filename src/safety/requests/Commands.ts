@@ -42,6 +42,8 @@ export interface KnownCommand {
   isPartial: boolean
   /** The value of the command's first success. */
   answer?: OpaqueValue
+  /** True if an entry was skipped, and neither a line nor a session gives its response. */
+  hasSilentSkip?: true
 }
 
 export interface CommandIndex {

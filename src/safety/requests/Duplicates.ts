@@ -2,6 +2,7 @@
 import { hashOfText } from '../../trace/Digest.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { commandOf } from '../../trace/Requests.ts'
+import { valueFor, withValue } from '../ByServer.ts'
 import { check, locationOf, recordGap, type TraceLocation } from '../Findings.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
 import type { ServerFacts } from '../MonitorState.ts'
@@ -70,6 +71,8 @@ const createAnswerCount = ({ monitor, agenda, arrivals }: ResultContext) => {
   const initiallyWaiting = new Map(
     [...monitor.servers].map(([id, server]) => [id, waitingIn(initial[id] ?? {}, server)]),
   )
+  /** True once a server has answered a request that did not arrive there, as a leader may after forwarding. */
+  let answersForOthers = false
   const tallyOf = (command: string): RequestTally => {
     const tally = arrivals.tallyOf(hashOfText(command))
     tally.shown ??= showCommand(command)
@@ -81,9 +84,23 @@ const createAnswerCount = ({ monitor, agenda, arrivals }: ResultContext) => {
     // The request may have arrived before the trace began, and its answer then says nothing about a retry.
     if (beganEarlier && (tally.arrived.count === 0 || waiting?.has(undefined))) return
     if (waiting?.delete(command) === true) return
+    const unanswered = valueFor(tally.unanswered, id)
+    if (unanswered === undefined) answersForOthers = true
+    else tally.unanswered = withValue(tally.unanswered, id, unanswered - 1)
+    const { last: previous } = tally.answered
     tally.answered = plus(tally.answered, at)
-    agenda.settle('AnsweredAtMostOnce', step, at, (now) => judgeAnswers(arrivals, tally, at, now))
-    if (!isFailure || !tally.arrivedOn.includes(id)) return
+    let isSurplus = false
+    agenda.settle('AnsweredAtMostOnce', step, at, (horizon) => {
+      // An attempt that waits in vain on another server must not make up for a second answer on this one.
+      isSurplus ||= horizon !== 'line' && (valueFor(tally.unanswered, id) ?? 0) < 0
+      const inTotal = judgeAnswers(arrivals, tally, at, horizon)
+      if (inTotal !== true || (unanswered ?? 1) > 0 || (horizon !== 'line' && !isSurplus))
+        return inTotal
+      if (answersForOthers) return 'otherServer'
+      const message = `${id} answered the command ${String(tally.shown)} more often than it arrived there.`
+      return { evidence: () => [message, previous, at], unless: 'otherServer' }
+    })
+    if (!isFailure || unanswered === undefined) return
     tally.failed = plus(tally.failed, at)
     if (tally.executed.count > 0)
       agenda.settle(RULE, step, at, (now) => judgeExecutions(arrivals, tally, at, now))
@@ -95,7 +112,8 @@ const createAnswerCount = ({ monitor, agenda, arrivals }: ResultContext) => {
     const { arrived = [], succeeded = [], failed = [], unknown = [] } = results
     for (const tally of arrived.map(tallyOf)) {
       tally.arrived = plus(tally.arrived, locationOf(step.at))
-      if (!tally.arrivedOn.includes(server)) tally.arrivedOn.push(server)
+      const count = valueFor(tally.unanswered, server) ?? 0
+      tally.unanswered = withValue(tally.unanswered, server, count + 1)
     }
     for (const result of [...succeeded, ...unknown]) answer(step, commandOf(result), false)
     for (const command of failed) answer(step, command, true)

@@ -68,15 +68,16 @@ export const createResponseCheck = (
     arrivals.tallyOf(hash).responses++
   }
   /** Collects the responses that were logged before their commands. Returns false if an entry lacks its response. */
-  const collect = (hash: number, copies: CommandCopies): boolean => {
+  const collect = (hash: number, command: KnownCommand, copies: CommandCopies): boolean => {
     for (let entry; (entry = copies.entries[copies.collected]); copies.collected++) {
       const fate = fateOf(monitor, entry)
       if (fate !== 'committed') return fate === 'lost'
       const { skipped = false, response } = executions.find(entry.index) ?? {}
       const session = sessionOf(commands.committedAt(entry.index))
       if (response !== undefined) produce(pairOf(hash, response.hash))
+      else if (!skipped) return false
       // A session answers a skipped retry with its saved response, unless a line gives another (dissertation §6.3).
-      else if (!skipped || session === undefined || !isExecuted(session)) return false
+      else if (session === undefined || !isExecuted(session)) command.hasSilentSkip = true
     }
     return true
   }
@@ -110,14 +111,17 @@ export const createResponseCheck = (
     const compareWithEntries = (command?: KnownCommand): RuleAttempt | undefined => {
       if (command === undefined)
         return commands.knowsAll() ? 'successWithoutEntry' : 'unknownCommands'
-      const isComplete = command.byTerm.map((copies) => collect(hash, copies)).every(Boolean)
+      const isComplete = command.byTerm
+        .map((copies) => collect(hash, command, copies))
+        .every(Boolean)
       if (produced.get(pair)) return undefined
       if (produced.mayHaveForgotten(pair)) return 'limit'
       const entry = isComplete ? latestOf(command) : undefined
       const response = entry && executions.find(entry.index)?.response
       if (!entry || !response) return isComplete ? 'successWithoutEntry' : 'applied'
       const found = differsFrom(response, `its entry ${entry.index} produced`, entry)
-      return command.isPartial ? { ...found, unless: 'repeatedCommand' } : found
+      if (command.isPartial) return { ...found, unless: 'repeatedCommand' }
+      return command.hasSilentSkip ? { ...found, unless: 'skippedRetry' } : found
     }
     let isCounted = false
     /** Each execution with another response needs an arrival of its own, as does each success with this one. */

@@ -115,7 +115,7 @@ export const quorumFor = (
     ...replicasOf(monitor, { ...entry, at: assuming(at, atEnd ? [] : ['real-time']) }),
     rule: SUCCESS_RULE,
     quorumOf: 'CommitQuorum',
-    key: `${SUCCESS_RULE} for ${entry.term}`,
+    key: `${SUCCESS_RULE} for ${entry.term} ${atEnd ? 'at the end' : 'in real time'}`,
     subject: entry.at,
     describe: (servers, voters) =>
       `${describeSuccess(success, entry)} was not committed. Only ${servers} can have stored it, which is not a quorum of the voters ${voters}.`,

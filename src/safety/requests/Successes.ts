@@ -209,18 +209,17 @@ export const createSuccessCheck = (context: ResultContext) => {
   const { monitor, agenda } = context
   const names = new Set<number>()
   let steps = 0
-  const check = (step: MonitoredStep, success: ReportedSuccess): void => {
-    let isPostponed = false
+  const attemptFor = (success: ReportedSuccess) => {
+    let hasStep = false
     /** The number of steps that had been read when the success was known to lack a quorum. */
     let unsupportedAt = Infinity
-    agenda.settle(SUCCESS_RULE, step, success.at, (horizon, current) => {
+    return (horizon: Horizon, step?: MonitoredStep): RuleAttempt => {
       // A success that precedes the line of a step is a part of that step.
-      const isOwnStep =
-        horizon === 'step' && current !== undefined && (isPostponed || current === step)
+      const isOwnStep = horizon === 'step' && step !== undefined && !hasStep
       if (isOwnStep) {
-        isPostponed = false
-        success.commitIndex = Math.max(success.commitIndex, commitIndexIn(current))
-        success.ledTerm = current.ledTerm
+        hasStep = true
+        success.commitIndex = Math.max(success.commitIndex, commitIndexIn(step))
+        success.ledTerm = step.ledTerm
       }
       // With one file per server, an entry may be read only after the line with its result.
       const mayConfirm = isOwnStep || horizon === 'line' || monitor.order === 'per-server'
@@ -229,15 +228,16 @@ export const createSuccessCheck = (context: ResultContext) => {
         return unsupportedAt >= steps || { gap: gapOf(context, success) }
       if (isOwnStep) checkReplicas(context, success)
       if (horizon !== 'line') return follow(context, success, horizon, names)
-      isPostponed = true
       refuteByReplicas(context, success, false)
       if (precedesQuorum(context, success)) unsupportedAt = steps
       return 'unconfirmedSuccess'
-    })
+    }
   }
   return (step: MonitoredStep): void => {
     if (!onlyConcernsClients(step.line)) steps++
-    for (const result of step.line.results?.succeeded ?? [])
-      check(step, successIn(step, commandOf(result)))
+    for (const result of step.line.results?.succeeded ?? []) {
+      const success = successIn(step, commandOf(result))
+      agenda.settle(SUCCESS_RULE, step, success.at, attemptFor(success))
+    }
   }
 }

@@ -121,6 +121,19 @@ const DOUBTS: Readonly<Record<string, readonly [ScriptedCluster, RegExp]>> = {
     }),
     /suspected: SucceededCommandCommitted.*Next: log results only for commands/,
   ],
+  'an answer for another server': [
+    tell(tell(tell(executed(ALL), { arrived: ['x=1'] }, 's2'), succeeds('ok')), succeeds('ok')),
+    /s1 answered the command "x=1" more often than it arrived there.*Next: log each answer on/,
+  ],
+  'the response of a skipped entry': [
+    tell(
+      executed(ALL)
+        .append({ value: 'x=1' })
+        .round({ applied: [{ index: 2, skipped: true }] }),
+      succeeds('error'),
+    ),
+    /suspected: ResponseMatchesEntry.*Next: log the response of each skipped entry/,
+  ],
   'the command of an entry': [
     tell(executed(ALL).append({}, { action: 'ClientRequest' }).round(), succeeds('error')),
     /suspected: ResponseMatchesEntry.*Next: log the value of every entry/,
@@ -129,6 +142,18 @@ const DOUBTS: Readonly<Record<string, readonly [ScriptedCluster, RegExp]>> = {
 
 for (const [excuse, [run, pattern]] of Object.entries(DOUBTS))
   test(`a contradiction is suspected if only ${excuse} can explain it`, verdict, run, 3, pattern)
+
+test(
+  'a leader that answers forwarded requests itself may also answer a forwarded retry',
+  verdict,
+  tell(
+    tell(executed(ALL), { arrived: ['x=1', 'x=2'] }, 's2')
+      .append({ value: 'x=2' })
+      .round(),
+    { succeeded: ['x=1', 'x=1', 'x=2'] },
+  ),
+  0,
+)
 
 test(
   'a lost tail does not excuse an execution that precedes it',
@@ -164,7 +189,13 @@ const staleRead = (header: Header) =>
     .add({ server: 's1', reads: { begun: ['own'] } })
     .round({}, { reads: { served: [{ id: 'r', key: 'x', value: null }] } })
 
-test('a stale value fails in real time', verdict, staleRead(ALL), 1, /violates ReadMatchesState/)
+test(
+  'a stale value fails in real time',
+  verdict,
+  staleRead(ALL),
+  1,
+  /ReadMatchesState.*served=\[\{"id":"r"/,
+)
 test(
   'a stale value is suspected in an undeclared order',
   verdict,
@@ -211,7 +242,7 @@ test('a command that runs again without a session may be a retry, so its rule is
     '--verbose',
   )
   t.is(code, 3)
-  t.regex(report, /ExecutedAtMostOnce: partly checked .*run again without a session/)
+  t.regex(report, /ExecutedAtMostOnce: partly checked .*run again without a SessionRequest/)
   t.is((await check(counter([1]), '--require', 'ExecutedAtMostOnce')).code, 0)
 })
 
@@ -251,7 +282,7 @@ test(
     cluster(ALL),
   ),
   3,
-  /another success of the same request had 1.*Next: log a rejected retry under "unknown"/,
+  /another success of the same request had 1.*list a rejected retry under "unknown"/,
 )
 
 /** Returns a run that reads keys which no command has written. */
