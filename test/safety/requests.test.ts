@@ -10,6 +10,21 @@ import type { AppliedEntry } from '../../src/trace/Requests.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 import { slowTest, sweepSize } from '../Sweep.ts'
 import { correctRun, monitorTrace } from './adversary/Verdicts.ts'
+import {
+  apply,
+  arrive,
+  BEGIN,
+  ELECTED,
+  executions,
+  HEADER,
+  reads,
+  responses,
+  serve,
+  statusOf,
+  succeed,
+  successes,
+  suspicionIn,
+} from './requests/SoleVoter.ts'
 import { monitorLines } from './ScriptedTraces.ts'
 
 const checkCase = async (name: string, edit = (text: string): string => text) => {
@@ -56,59 +71,6 @@ test('"executed" without lastApplied, or a success without its command, is bad i
   t.is((await ending('{"server":"s1","results":{"succeeded":[{"value":1}]}}')).code, 2)
 })
 
-const HEADER: Partial<TraceHeader> = {
-  servers: ['s1', 's2'],
-  initialVoters: ['s1'],
-  complete: ['changes', 'steps', 'arrivals'],
-  order: 'real-time',
-}
-
-const ELECTED: TraceLine = {
-  server: 's1',
-  action: 'Timeout',
-  state: { role: 'Leader', currentTerm: 1, log: [], commitIndex: 0, lastApplied: 0 },
-}
-
-/** Returns the step in which the sole voter appends, commits and applies a command. */
-const apply = (
-  index: number,
-  entry: string | ObservedEntry,
-  effect?: Omit<AppliedEntry, 'index'>,
-): TraceLine => ({
-  server: 's1',
-  action: 'ClientRequest',
-  state: {
-    logTail: {
-      from: index,
-      entries: [{ term: 1, ...(typeof entry === 'string' ? { value: entry } : entry) }],
-    },
-    commitIndex: index,
-    lastApplied: index,
-  },
-  ...(effect && { applied: [{ index, ...effect }] }),
-})
-
-const arrive = (command: string): TraceLine => ({ server: 's2', results: { arrived: [command] } })
-const succeed = (command: string, value: unknown): TraceLine => ({
-  server: 's2',
-  results: { succeeded: [{ command, value }] },
-})
-const BEGIN: TraceLine = { server: 's1', reads: { begun: ['r'] } }
-const serve = (key: string, value: unknown): TraceLine => ({
-  server: 's1',
-  reads: { served: [{ id: 'r', key, value }] },
-})
-
-const statusOf =
-  (rule: SafetyRule) =>
-  (lines: readonly TraceLine[], header: Partial<TraceHeader> = {}) =>
-    monitorLines([ELECTED, ...lines], { ...HEADER, ...header }).rules[rule].status
-
-const executions = statusOf('ExecutedAtMostOnce')
-const responses = statusOf('ResponseMatchesEntry')
-const reads = statusOf('ReadMatchesState')
-const successes = statusOf('SucceededCommandCommitted')
-
 const TWICE = [apply(1, 'a', {}), apply(2, 'a', {})]
 
 test('each arrival allows one execution, and a skipped entry needs none', (t) => {
@@ -125,9 +87,6 @@ test('an entry that is applied again, or by another server, counts once', (t) =>
 test('two committed entries are not two executions unless the lines say so', (t) => {
   t.is(executions([arrive('a'), apply(1, 'a', {}), apply(2, 'a')]), 'partly checked')
 })
-
-const suspicionIn = (lines: readonly TraceLine[], header: Partial<TraceHeader> = {}) =>
-  monitorLines([ELECTED, ...lines], { ...HEADER, ...header }).suspectedViolation?.rule
 
 test('a missing arrival is only suspected, unless the header declares that all are logged', (t) => {
   for (const header of [{ complete: ['changes', 'steps'] }, { inFlight: 'unknown' }] as const) {
@@ -159,15 +118,6 @@ test('an arrival may be logged after its execution, unless the order is real-tim
   const lines = [apply(1, 'a', {}), apply(2, 'b'), arrive('a')]
   t.is(executions(lines), 'violated')
   t.is(executions([apply(1, 'a', {}), arrive('a')], { order: 'causal' }), 'checked')
-})
-
-test('a request from before the trace may be answered without an arrival', (t) => {
-  const answers: TraceLine = { server: 's2', results: { unknown: ['a'] } }
-  const initial = { s2: { currentTerm: 1, role: 'Follower' } } as const
-  const answered = statusOf('AnsweredAtMostOnce')
-  t.is(answered([answers, arrive('a'), answers]), 'violated')
-  t.is(answered([answers, arrive('a'), answers], { initial }), 'checked')
-  t.is(answered([arrive('a'), answers, answers], { initial }), 'violated')
 })
 
 test('a command of the initial log needs no arrival', (t) => {

@@ -1,10 +1,12 @@
 /** Counts the arrivals of each command. Each arrival allows one answer, and one execution or definite failure. */
-import type { ByServer } from '../ByServer.ts'
-import { assuming, type TraceLocation } from '../Findings.ts'
+import { hashOfText } from '../../trace/Digest.ts'
+import { type ByServer, valueFor, withValue } from '../ByServer.ts'
+import { assuming, locationOf, type TraceLocation } from '../Findings.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
 import type { MonitorState } from '../MonitorState.ts'
 import { createHashWindow } from '../Window.ts'
 import type { Horizon, RuleAttempt } from './Agenda.ts'
+import { showCommand } from './Commands.ts'
 
 /** A number of events, and the lines of the last two. */
 export interface CountedEvents {
@@ -30,6 +32,8 @@ export interface RequestTally {
   shown: string | undefined
   /** For each server on which the command has arrived, its arrivals minus its answers. */
   unanswered: ByServer<number>
+  /** For each server, its answers that may be about entries of its initial log. They are not in `answered`. */
+  answeredEarlier: ByServer<number>
   arrived: CountedEvents
   executed: CountedEvents
   failed: CountedEvents
@@ -44,7 +48,7 @@ export interface RequestTally {
 
 /** Events that each need an arrival. */
 interface Demand {
-  readonly count: number
+  readonly mayPrecedeTrace?: boolean
   /** Returns a sentence about them, given the words for the arrivals, and the lines that show them. */
   readonly describe: (arrivals: string) => readonly [string, ...(TraceLocation | undefined)[]]
   /** The line of the latest one. */
@@ -56,52 +60,83 @@ export type Arrivals = ReturnType<typeof createArrivals>
 const keyOf = ({ file, line }: TraceLocation): string => `${file}:${line}`
 
 export const createArrivals = (monitor: MonitorState) => {
-  const { header } = monitor
+  const { header, servers } = monitor
   const tallies = createHashWindow<RequestTally>()
-  const isComplete = monitor.complete.has('arrivals') && header.inFlight !== 'unknown'
+  const isDeclared = monitor.complete.has('arrivals')
+  const isComplete = isDeclared && header.inFlight !== 'unknown'
   /** The Restart lines that may follow lost lines, and the earliest line that those may follow. */
   const restarts = new Set<string>()
   let lostAfter = Infinity
-  const excuseAt = ({ line }: TraceLocation, horizon: Horizon) => {
-    if (!isComplete) return 'arrivals'
-    // The Restart of a server that has already crashed may come much later.
-    if (header.logMayLoseTail === true && horizon !== 'end') return 'lostTail'
-    return lostAfter < (monitor.order === 'real-time' ? line : Infinity) ? 'lostTail' : undefined
+  /** Before the end, any line may follow lost ones, because a crashed server may restart much later. */
+  const mayHaveLost = ({ line }: TraceLocation, horizon: Horizon): boolean =>
+    horizon === 'end'
+      ? lostAfter < (monitor.order === 'real-time' ? line : Infinity)
+      : header.logMayLoseTail === true
+  const excuseFor = ({ at, mayPrecedeTrace = false }: Demand, horizon: Horizon) => {
+    if (!isDeclared) return 'arrivals'
+    if (!isComplete || mayPrecedeTrace) return 'earlierArrival'
+    return mayHaveLost(at, horizon) ? 'lostTail' : undefined
+  }
+  const tallyOf = (hash: number): RequestTally => {
+    const tally = tallies.get(hash) ?? {
+      hash,
+      shown: undefined,
+      unanswered: undefined,
+      answeredEarlier: undefined,
+      arrived: NONE,
+      executed: NONE,
+      failed: NONE,
+      answered: NONE,
+      recovered: 0,
+      responses: 0,
+      lastIndex: 0,
+    }
+    tallies.set(hash, tally)
+    return tally
+  }
+  const tallyNamed = (command: string): RequestTally => {
+    const tally = tallyOf(hashOfText(command))
+    tally.shown ??= showCommand(command)
+    return tally
   }
   return {
     isComplete,
-    noteRestart: ({ at, previousAt }: MonitoredStep): void => {
-      if (header.logMayLoseTail !== true) return
-      restarts.add(keyOf(at))
-      lostAfter = Math.min(lostAfter, previousAt?.line ?? 0)
-    },
+    /** The commands through this index arrived before the trace began. */
+    initialLength: Math.max(...servers.values().map(({ logLength = 0 }) => logLength)),
+    tallyOf,
+    tallyNamed,
+    mayHaveLost,
     followsLostLines: (at: TraceLocation): boolean => restarts.size > 0 && restarts.has(keyOf(at)),
-    tallyOf: (hash: number): RequestTally => {
-      const tally = tallies.get(hash) ?? {
-        hash,
-        shown: undefined,
-        unanswered: undefined,
-        arrived: NONE,
-        executed: NONE,
-        failed: NONE,
-        answered: NONE,
-        recovered: 0,
-        responses: 0,
-        lastIndex: 0,
+    add: ({ line: { server, results }, restarts: isRestart, at, previousAt }: MonitoredStep) => {
+      if (isRestart && header.logMayLoseTail === true) {
+        restarts.add(keyOf(at))
+        lostAfter = Math.min(lostAfter, previousAt?.line ?? 0)
       }
-      tallies.set(hash, tally)
-      return tally
+      for (const command of results?.arrived ?? []) {
+        const tally = tallyNamed(command)
+        const count = valueFor(tally.unanswered, server) ?? 0
+        tally.arrived = plus(tally.arrived, locationOf(at))
+        tally.unanswered = withValue(tally.unanswered, server, count + 1)
+      }
     },
     /** Judges events that outnumber their command's arrivals. */
-    judgeExcess: (tally: RequestTally, demand: Demand, horizon: Horizon): RuleAttempt => {
-      const { arrived, hash } = tally
+    judgeExcess: (
+      { arrived, hash }: RequestTally,
+      demand: Demand,
+      horizon: Horizon,
+    ): RuleAttempt => {
       if (tallies.mayHaveForgotten(hash)) return 'limit'
-      const unless = excuseAt(demand.at, horizon)
       // An arrival that need not be logged contradicts nothing by its absence.
-      if (unless && arrived.count === 0 && (demand.count === 1 || !isComplete)) return unless
+      if (arrived.count === 0 && !isComplete) return 'arrivals'
       const arrivals = arrived.count === 0 ? 'never arrived' : `arrived ${times(arrived)}`
-      const last = assuming(demand.at, ['arrivals'])
-      return { evidence: () => [...demand.describe(arrivals), arrived.last, last], unless }
+      return {
+        evidence: () => [
+          ...demand.describe(arrivals),
+          arrived.last,
+          assuming(demand.at, ['arrivals']),
+        ],
+        unless: excuseFor(demand, horizon),
+      }
     },
   }
 }

@@ -6,6 +6,7 @@
  * commands that only `args.v` shows, because LeaderLogs.ts keeps the others.
  */
 import { hashOfText } from '../../trace/Digest.ts'
+import { show } from '../../trace/explain.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { locationOf, type TraceLocation } from '../Findings.ts'
 import {
@@ -40,6 +41,10 @@ export interface KnownCommand {
   readonly byTerm: CommandCopies[]
   /** True if some entries with this command may have been forgotten. */
   isPartial: boolean
+  /** The `sessionOf` of its entries, if they are all attempts of one request. */
+  session: number | undefined
+  /** The last entry whose response has been collected. */
+  latest?: { readonly entry: EntryFact; readonly response: OpaqueValue }
   /** The value of the command's first success. */
   answer?: OpaqueValue
   /** True if an entry was skipped, and neither a line nor a session gives its response. */
@@ -85,6 +90,9 @@ interface Appended {
   readonly isUnnamed?: boolean
   readonly at: TraceLocation
 }
+
+/** Returns the start of a command for a message. The result does not keep a long command in memory. */
+export const showCommand = (command: string): string => show(command.slice(0, 64))
 
 /** Returns a hash of an entry's client and sequence number, which all attempts of one request share. */
 export const sessionOf = ({ clientId, sequenceNum }: Partial<Appended> = {}): number | undefined =>
@@ -260,10 +268,13 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       hasSkipped ||= content?.isPresumed ?? content === undefined
       if (content?.isUnnamed === true) unnamedEntries++
       if (content === undefined || content.hash === null) continue
+      const session = sessionOf(content)
       const command = commands.get(content.hash) ?? {
         byTerm: [],
+        session,
         isPartial: commands.mayHaveForgotten(content.hash),
       }
+      if (command.session !== session) command.session = undefined
       addCopy(command, { term, index, at: content.at })
       commands.set(content.hash, command)
       hasCommands = true

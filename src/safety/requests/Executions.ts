@@ -3,6 +3,7 @@
  * committed entries on. A committed command is not taken to be executed unless a line says so,
  * because a state machine may detect a retry by an ID within the command.
  */
+import TinyQueue from 'tinyqueue'
 import { hashOfJson, hashOfText } from '../../trace/Digest.ts'
 import type { AppliedEntry } from '../../trace/Requests.ts'
 import type { CommandIndex } from './Commands.ts'
@@ -86,8 +87,8 @@ export const createExecutions = (
 ): Executions => {
   const known = createWindow<Execution>()
   const findExecuted = createLastExecuted(commands)
-  /** The entries that wait for a line to show their commit. */
-  const uncommitted = new Set<ExecutedEntry>()
+  /** The entries that wait for a line to show their commit. One that never gets it must not hold up earlier ones. */
+  const uncommitted = new TinyQueue<ExecutedEntry>([], (a, b) => a.index - b.index)
   const record = (entry: AppliedEntry, at: TraceLocation): void => {
     const { index, skipped = false } = entry
     const first = known.get(index)
@@ -103,8 +104,8 @@ export const createExecutions = (
       ...(response && !first?.response && { response: entry.response }),
       ...(entry.writes && !first?.writes && { writes: entry.writes }),
     }
-    if (uncommitted.size < WINDOW_SIZE)
-      uncommitted.add({ index, skipped, ...news, isFirst: !first, at })
+    if (uncommitted.length < WINDOW_SIZE)
+      uncommitted.push({ index, skipped, ...news, isFirst: !first, at })
     if (first === undefined) return known.set(index, execution)
     if (
       first.skipped !== skipped ||
@@ -127,11 +128,8 @@ export const createExecutions = (
     const index =
       executed === undefined ? undefined : findExecuted(state?.lastApplied ?? 0, executed)
     if (index !== undefined) record({ index }, locationOf(step.at))
-    for (const entry of uncommitted) {
-      if (entry.index > (monitor.committed?.index ?? 0)) return
-      uncommitted.delete(entry)
-      listener(entry, step)
-    }
+    while ((uncommitted.peek()?.index ?? Infinity) <= (monitor.committed?.index ?? 0))
+      listener(uncommitted.pop() as ExecutedEntry, step)
   }
   return { add, find: known.get }
 }

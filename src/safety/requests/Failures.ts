@@ -1,13 +1,13 @@
 /** The rule that a command whose client was given a definite failure is never committed. */
 import { hashOfText } from '../../trace/Digest.ts'
 import type { Horizon, RuleAttempt } from './Agenda.ts'
-import type { CommandCopies } from './Commands.ts'
+import { type CommandCopies, showCommand } from './Commands.ts'
 import { fateOf } from './Fates.ts'
 import { locationOf, recordGap, type TraceLocation } from '../Findings.ts'
-import type { CoverageGap } from '../Gaps.ts'
+import type { CoverageGap, Excuse } from '../Gaps.ts'
 import type { EntryFact } from '../LeaderLogs.ts'
 import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
-import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
+import { leaderIn, type ResultContext } from './ResultContext.ts'
 
 const RULE = 'FailedCommandNotCommitted'
 
@@ -27,8 +27,8 @@ interface ReportedFailure {
   readonly candidates: readonly [Candidates, ...Candidates[]]
   /** True if the server has reported a success for one of the candidates. */
   readonly followsSuccess: boolean
-  /** True if the failure may instead be about an entry whose command is not logged. */
-  readonly mayBeHidden: boolean
+  /** Why the failure may instead be about an entry that is not indexed, if it may. */
+  readonly unless: Excuse | undefined
   readonly at: TraceLocation
 }
 
@@ -50,8 +50,7 @@ const ownCopies = (
   hash: number,
 ): readonly CommandCopies[] | CoverageGap => {
   const { id } = step.server
-  const { byTerm = [], isPartial = false } = commands.find(hash) ?? {}
-  if (isPartial) return 'limit'
+  const { byTerm = [] } = commands.find(hash) ?? {}
   const possible = byTerm.filter(
     ({ term }) => (leaderIn(monitor, term) ?? id) === id && term <= (step.term ?? Infinity),
   )
@@ -67,7 +66,7 @@ const ADVICE =
 /** Judges a failure. `isAwaited` is true if the current line has decided one of its entries. */
 const decide = (
   { monitor }: ResultContext,
-  { server, shown, candidates, followsSuccess, mayBeHidden, at }: ReportedFailure,
+  { server, shown, candidates, followsSuccess, unless, at }: ReportedFailure,
   horizon: Horizon,
   isAwaited: boolean,
 ): RuleAttempt => {
@@ -85,10 +84,10 @@ const decide = (
         committed?.at,
         isAwaited ? monitor.findings.at : at,
       ],
-      unless: mayBeHidden ? 'unknownCommands' : undefined,
+      unless,
       assumes: [],
     }
-  if (mayBeHidden) return { gap: 'unknownCommands' }
+  if (unless !== undefined) return { gap: unless }
   const isUncommitted = ({ first }: Candidates): boolean =>
     first.index > (committed?.index ?? 0) || fateOf(monitor, first) === 'lost'
   if (candidates.every(isUncommitted)) return !followsSuccess || { gap: 'unconfirmedSuccess' }
@@ -110,18 +109,22 @@ const identify = (
   // If each of its entries has a result, the server has answered a request twice, or has forwarded a retry. The
   // failure is then false only if every entry with the command is committed, whichever server appended it.
   const isExtra = waiting.length === 0 && own.length > 0
-  const mayBeHidden = commands.mayLack(isExtra ? undefined : step.server.id)
+  const forgotten = commands.find(hash)?.isPartial === true ? 'repeatedCommand' : undefined
+  const unless = commands.mayLack(isExtra ? undefined : step.server.id)
+    ? 'unknownCommands'
+    : forgotten
   const [first, ...others] = isExtra
     ? (commands.find(hash)?.byTerm ?? []).map(allOf)
     : waiting.flatMap(unanswered)
-  if (first === undefined) return mayBeHidden ? 'unknownCommands' : 'failureWithoutEntry'
-  if (others.length === 0 && !mayBeHidden) for (const copies of waiting) copies.failed++
+  if (first === undefined) return unless ?? 'failureWithoutEntry'
+  if (others.length === 0 && unless !== 'unknownCommands')
+    for (const copies of waiting) copies.failed++
   return {
     server: step.server.id,
     shown: showCommand(command),
     candidates: [first, ...others],
     followsSuccess: isExtra && own.some(({ succeeded }) => succeeded > 0),
-    mayBeHidden,
+    unless,
     at: locationOf(step.at),
   }
 }

@@ -10,6 +10,7 @@ import { mayBeRealTime } from '../MonitorState.ts'
 import { createHashWindow } from '../Window.ts'
 import type { RuleAttempt } from './Agenda.ts'
 import { createKnownEffects, type ExecutedEntry } from './Executions.ts'
+import { fateOf } from './Fates.ts'
 import type { ResultContext } from './ResultContext.ts'
 import { type OpaqueValue, showDiffering } from './Values.ts'
 
@@ -23,7 +24,7 @@ interface Version {
 const MAX_VERSIONS = 512
 
 /** The values that maps commonly give for a missing key. */
-const EMPTY = new Set([null, '', 0, false, [], {}].map(hashOfJson))
+const EMPTY = new Set(['', 0, false, [], {}].map(hashOfJson))
 
 /** Tracks the one value of all unwritten keys. Unless the header declares it, the first read of one sets it. */
 const createInitialValue = ({ monitor: { header }, opaque }: ResultContext) => {
@@ -32,11 +33,13 @@ const createInitialValue = ({ monitor: { header }, opaque }: ResultContext) => {
   let firstKey: string | undefined
   return {
     get: (): OpaqueValue | undefined => known,
-    /** Notes a read of an unwritten key. Returns false if its value may be from a write that is not committed. */
-    confirm: (key: string, value: OpaqueValue): boolean => {
+    /** Notes a read of an unwritten key. Returns false while its value may be a fault. */
+    confirm: (key: string, value: OpaqueValue, mayBeDirty: () => boolean): boolean => {
       known ??= value
+      isCertain ||= value.json === 'null'
+      if (isCertain || mayBeDirty()) return isCertain
       firstKey ??= key
-      return (isCertain ||= EMPTY.has(value.hash) || key !== firstKey)
+      return (isCertain = EMPTY.has(value.hash) || key !== firstKey)
     },
   }
 }
@@ -72,6 +75,13 @@ export const createReadValueCheck = (context: ResultContext) => {
     const subject = `${step.server.id} served read ${show(read.id)}${key === '' ? '' : ` of the key ${show(key)}`}`
     const fits = (version: Version): boolean =>
       (version.value ?? initial.get() ?? value).hash === value.hash
+    const { logOwner: term = 0, logLength: length = Infinity } = step.server
+    /** Returns true if an entry that the server had after the read's index may write this value. */
+    const mayBeDirty = (after: number): boolean =>
+      length > after &&
+      (fateOf(monitor, { term, index: length, at }) !== 'committed' ||
+        effects.lastUnknown(length) > after ||
+        versionsOf(hash).some((each) => each.index > after && each.index <= length && fits(each)))
     /** Compares the value with the key's versions from the index `required` on. */
     const judge = (required = begun?.own): RuleAttempt => {
       if (index === undefined) return 'lastApplied'
@@ -84,7 +94,10 @@ export const createReadValueCheck = (context: ResultContext) => {
       const [oldest, newest] = [versions[first], versions[last]]
       if (oldest === undefined || newest === undefined) return 'limit'
       if (oldest.index < effects.lastUnknown(index)) return 'applied'
-      if (fits(oldest) && (oldest.index > 0 || initial.confirm(key, value)))
+      if (
+        fits(oldest) &&
+        (oldest.index > 0 || initial.confirm(key, value, () => mayBeDirty(index)))
+      )
         // An earlier value is fresh only if the lines show every commit that preceded the read.
         return first === last || (begun ? monitor.order === 'real-time' || 'order' : 'readStart')
       const expected = fits(oldest) ? undefined : (newest.value ?? initial.get())

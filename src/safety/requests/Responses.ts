@@ -6,42 +6,29 @@ import type { EntryFact } from '../LeaderLogs.ts'
 import type { MonitoredStep } from '../MonitoredStep.ts'
 import { createHashWindow } from '../Window.ts'
 import type { Contradiction, RuleAttempt } from './Agenda.ts'
-import { type CommandCopies, type KnownCommand, sessionOf } from './Commands.ts'
+import { type CommandCopies, type KnownCommand, sessionOf, showCommand } from './Commands.ts'
 import type { ExecutedEntry, Executions } from './Executions.ts'
 import { fateOf } from './Fates.ts'
-import { type ResultContext, showCommand } from './ResultContext.ts'
+import type { ResultContext } from './ResultContext.ts'
 import { type OpaqueValue, showDiffering } from './Values.ts'
 
 /** Returns a hash of a command and a response. Doubling one keeps the two from being exchanged. */
 const pairOf = (command: number, response: number): number =>
   (((2 * command) % 2 ** 52) + response) % 2 ** 52
 
-/**
- * Returns the number of a command's entries that are not lost, if they are all attempts of one request.
- * Returns 0 if they may be several requests.
- */
-const countAttempts = (
-  { monitor, commands }: ResultContext,
-  executions: Executions,
-  { byTerm, isPartial }: KnownCommand,
-): number => {
-  const requests = new Set<number>()
-  let attempts = 0
-  for (const { entries } of byTerm)
-    for (const entry of entries) {
-      const fate = fateOf(monitor, entry)
-      if (fate === 'lost') break
-      const session = sessionOf(commands.committedAt(entry.index))
-      if (session !== undefined || executions.find(entry.index)?.skipped !== true)
-        requests.add(session ?? entry.index)
-      if (fate === 'open' || isPartial || requests.size > 1) return 0
-      attempts++
-    }
-  return attempts
+/** Returns true if a command has a committed entry, and all of its others are lost. */
+const hasOneEntry = ({ monitor }: ResultContext, { byTerm, isPartial }: KnownCommand): boolean => {
+  const fates = byTerm
+    .flatMap(({ entries }) => entries.slice(0, 2).map((entry) => fateOf(monitor, entry)))
+    .filter((fate) => fate !== 'lost')
+  return !isPartial && fates.length === 1 && fates[0] === 'committed'
 }
 
 /** The uses of one response to one command. */
 interface ResponseCounts {
+  /** True if only skipped entries have had it, as with the rejection of a retry. */
+  isSkipped: boolean
+  /** The number of executions whose requests arrived during the trace. */
   executions: number
   successes: number
 }
@@ -54,16 +41,17 @@ export const createResponseCheck = (
   const { monitor, commands, agenda, arrivals, opaque } = context
   /** The responses that each command's entries have produced, by `pairOf`. */
   const produced = createHashWindow<ResponseCounts>()
-  const produce = (pair: number): ResponseCounts => {
-    const counts = produced.get(pair) ?? { executions: 0, successes: 0 }
+  const produce = (pair: number, skipped = false): ResponseCounts => {
+    const counts = produced.get(pair) ?? { isSkipped: true, executions: 0, successes: 0 }
+    counts.isSkipped &&= skipped
     produced.set(pair, counts)
     return counts
   }
   const execute = ({ index, skipped, response }: ExecutedEntry): void => {
     const hash = commands.committedAt(index)?.hash
     if (typeof hash !== 'number' || response === undefined) return
-    const counts = produce(pairOf(hash, hashOfJson(response)))
-    if (skipped === true) return
+    const counts = produce(pairOf(hash, hashOfJson(response)), skipped)
+    if (skipped === true || index <= arrivals.initialLength) return
     counts.executions++
     arrivals.tallyOf(hash).responses++
   }
@@ -74,22 +62,15 @@ export const createResponseCheck = (
       if (fate !== 'committed') return fate === 'lost'
       const { skipped = false, response } = executions.find(entry.index) ?? {}
       const session = sessionOf(commands.committedAt(entry.index))
-      if (response !== undefined) produce(pairOf(hash, response.hash))
-      else if (!skipped) return false
+      if (response !== undefined) {
+        produce(pairOf(hash, response.hash), skipped)
+        command.latest = { entry, response }
+      } else if (!skipped) return false
       // A session answers a skipped retry with its saved response, unless a line gives another (dissertation §6.3).
       else if (session === undefined || !isExecuted(session)) command.hasSilentSkip = true
     }
     return true
   }
-  /** Returns the latest committed entry of a command that has a response. */
-  const latestOf = ({ byTerm }: KnownCommand): EntryFact | undefined =>
-    byTerm
-      .flatMap(
-        ({ entries, collected }) =>
-          entries.findLast((each, k) => k < collected && executions.find(each.index)?.response) ??
-          [],
-      )
-      .at(-1)
   const check = (step: MonitoredStep, success: CommandValue): void => {
     const [hash, at] = [hashOfText(success.command), locationOf(step.at)]
     const value = opaque(success.value, at)
@@ -116,9 +97,8 @@ export const createResponseCheck = (
         .every(Boolean)
       if (produced.get(pair)) return undefined
       if (produced.mayHaveForgotten(pair)) return 'limit'
-      const entry = isComplete ? latestOf(command) : undefined
-      const response = entry && executions.find(entry.index)?.response
-      if (!entry || !response) return isComplete ? 'successWithoutEntry' : 'applied'
+      if (!isComplete || command.latest === undefined) return 'applied'
+      const { entry, response } = command.latest
       const found = differsFrom(response, `its entry ${entry.index} produced`, entry)
       if (command.isPartial) return { ...found, unless: 'repeatedCommand' }
       return command.hasSilentSkip ? { ...found, unless: 'skippedRetry' } : found
@@ -130,7 +110,6 @@ export const createResponseCheck = (
       const others = responses - counts.executions
       if (!isCounted) counts.successes++
       isCounted = true
-      // A response that no execution produced is the rejection of a retry.
       if (others === 0 || counts.executions === 0) return true
       if (arrived.count === 0) return { gap: 'repeatedCommand' }
       if (counts.successes + others <= arrived.count + recovered) return true
@@ -142,11 +121,15 @@ export const createResponseCheck = (
       const mismatch = produced.get(pair) ? undefined : compareWithEntries(command)
       if (typeof mismatch === 'object') return mismatch
       const first = command ? (command.answer ??= value) : value
-      const attempts =
-        command && first.hash !== value.hash ? countAttempts(context, executions, command) : 0
-      if (attempts === 0) return mismatch ?? compareWithArrivals(produce(pair))
-      const found = differsFrom(first, 'another success of the same request had')
-      return attempts === 1 ? found : { ...found, unless: 'skippedRetry' }
+      if (command !== undefined && first.hash !== value.hash) {
+        const found = differsFrom(first, 'another success of the same request had')
+        if (hasOneEntry(context, command)) return found
+        const isRetry = (each: OpaqueValue) => produced.get(pairOf(hash, each.hash))?.isSkipped
+        if (command.session !== undefined || [first, value].some(isRetry))
+          return { ...found, unless: 'skippedRetry' }
+      }
+      const counts = produced.get(pair)
+      return counts ? compareWithArrivals(counts) : (mismatch ?? 'limit')
     })
   }
   return { execute, check }

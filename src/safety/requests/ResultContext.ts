@@ -1,5 +1,4 @@
 /** The facts that the checks of requests share. */
-import { show } from '../../trace/explain.ts'
 import type { Agenda } from './Agenda.ts'
 import type { Arrivals } from './Arrivals.ts'
 import type { CommandIndex } from './Commands.ts'
@@ -17,6 +16,3 @@ export interface ResultContext {
 /** Returns the server that appended the entries of `term`, if it is known. */
 export const leaderIn = ({ terms }: MonitorState, term: number): string | undefined =>
   terms.get(term)?.leader?.id
-
-/** Returns the start of a command for a message. The result does not keep a long command in memory. */
-export const showCommand = (command: string): string => show(command.slice(0, 64))

@@ -7,7 +7,9 @@
  *
  * The log gives the order of the commands, so values are checked without a search for a linearization.
  */
+import { commandOf } from '../../trace/Requests.ts'
 import { createAgenda } from './Agenda.ts'
+import { createAnswerCheck } from './Answers.ts'
 import { createArrivals } from './Arrivals.ts'
 import { createCommandIndex } from './Commands.ts'
 import { createDuplicateCheck } from './Duplicates.ts'
@@ -26,6 +28,8 @@ export interface ResultCheck {
   readonly finish: () => void
 }
 
+const NONE = [] as const
+
 export const createResultCheck = (monitor: MonitorState): ResultCheck => {
   const { logged } = monitor
   const commands = createCommandIndex(monitor)
@@ -33,6 +37,7 @@ export const createResultCheck = (monitor: MonitorState): ResultCheck => {
   const arrivals = createArrivals(monitor)
   const context = { monitor, commands, agenda, arrivals, opaque: createValueStore() }
   const checkSuccesses = createSuccessCheck(context)
+  const checkAnswer = createAnswerCheck(context)
   const duplicates = createDuplicateCheck(context)
   const reads = createReadValueCheck(context)
   const executions = createExecutions(context, (entry, step) => {
@@ -44,12 +49,16 @@ export const createResultCheck = (monitor: MonitorState): ResultCheck => {
   return {
     add: (step) => {
       commands.add(step)
-      duplicates.add(step)
+      const { succeeded = NONE, failed = NONE, unknown = NONE } = step.line.results ?? {}
+      arrivals.add(step)
+      for (const result of succeeded) checkAnswer(step, commandOf(result), false)
+      for (const command of unknown) checkAnswer(step, command, false)
+      for (const command of failed)
+        if (checkAnswer(step, command, true)) duplicates.fail(step, command)
       if (logged.applied) executions.add(step)
       agenda.resume(step)
       for (const served of step.servedValues ?? []) reads.check(step, served)
       if (!logged.results) return
-      const { succeeded = [], failed = [] } = step.line.results ?? {}
       checkSuccesses(step)
       for (const command of failed) checkFailure(context, step, command)
       for (const success of succeeded)

@@ -8,8 +8,9 @@ import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
 import type { MonitorState } from '../MonitorState.ts'
 import { type Assumptions, checkQuorum } from '../Quorums.ts'
 import type { Horizon, RuleAttempt } from './Agenda.ts'
+import { showCommand } from './Commands.ts'
 import { fateOf } from './Fates.ts'
-import { leaderIn, type ResultContext, showCommand } from './ResultContext.ts'
+import { leaderIn, type ResultContext } from './ResultContext.ts'
 import {
   describeSuccess,
   quorumFor,
