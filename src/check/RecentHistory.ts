@@ -20,7 +20,7 @@ import { isAccepted } from './deviations/Acceptance.ts'
 import { actionOf } from './deviations/DeviationNames.ts'
 import { type Divergence, showView } from './reasons/Divergence.ts'
 import { withImpliedFields } from './observed/ImpliedFields.ts'
-import { matchesMessage, showValue } from './observed/Observation.ts'
+import { matchesMessage, matchesRecord, showValue } from './observed/Observation.ts'
 import { type ActionAttempt, attemptsOf, pathTo, type SearchNode } from './search/Path.ts'
 import { receivedBy } from './search/Received.ts'
 import { field, textOf, typeOf } from './observed/Records.ts'
@@ -203,11 +203,6 @@ const showStep = (
   states: nodes.length,
 })
 
-const hasSameEnvelope = (sent: FunctionValue, { type, dest, term }: ObservedMessage): boolean =>
-  typeOf(sent) === type &&
-  textOf(field(sent, 'dest')) === dest &&
-  (term === undefined || field(sent, 'term') === term)
-
 /**
  * Returns the index of the latest step before `receivedAt` that sent `message`, or undefined. A
  * line may omit the entries that it sent, so the fallback is a match on type, recipient, and term.
@@ -223,7 +218,8 @@ const findSendStep = (
         at < receivedAt && line.server === message.source && (nodes[0]?.sent ?? []).some(holds),
     )
   const exact = sends((sent) => matchesMessage(sent, message))
-  const at = exact < 0 ? sends((sent) => hasSameEnvelope(sent, message)) : exact
+  const { type, dest, term } = message
+  const at = exact < 0 && type ? sends((sent) => matchesRecord(sent, { type, dest, term })) : exact
   return at < 0 ? undefined : at
 }
 

@@ -8,7 +8,7 @@ import {
 } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
-import { fieldOf, termAt } from '../observed/Records.ts'
+import { fieldOf, hasEntry, termAt } from '../observed/Records.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import { type LineLocation, namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
@@ -38,6 +38,7 @@ import { setFallbackState } from './FallbackState.ts'
 import { losesOwnEntries, startsMatchAtSnapshot } from './KnownDesigns.ts'
 import { resynchronize } from './Resynchronize.ts'
 import { blameOneField } from './WrongMessages.ts'
+import { emptyStep } from '../principles/Step.ts'
 
 /**
  * Returns the number of logged fields and messages that a path fails to match. A restart that the line does
@@ -126,12 +127,12 @@ const fitsSender = (checkerState: CheckerState, m: ObservedMessage): boolean => 
   const { context } = checkerState
   const { type, source, term } = m
   if (source === undefined || term === undefined) return false
-  const sender = createLineSearch(context, { server: source }, 0)
-  const record = context.terms.get(sender.i, type === 'PreVoteRequest' ? term - 1 : term)
+  const sender = context.vocabulary.server(source)
+  const record = context.terms.get(sender, type === 'PreVoteRequest' ? term - 1 : term)
   if (record === undefined || record.unloggedSender !== undefined) return false
-  const past = record.asFollower && context.stateOf(record.asFollower, sender.i)
+  const past = record.asFollower && context.stateOf(record.asFollower, sender)
   return [...statesOf(checkerState, source), past].some(
-    (state) => state && trueMessage(stepFrom(sender, rootNode(sender, state)), m),
+    (state) => state && trueMessage(emptyStep(context, source, state), m),
   )
 }
 
@@ -208,11 +209,9 @@ const showsOnlyOldEntries = (
   const old = context.fullLogOf(node)
   const { log = [], logTail, lastLogTerm, snapshot = {} } = state
   const last = observedLastIndex(state) ?? old.length
-  const hadEntry = (index: number, term: number | undefined): boolean =>
-    index === 0 || (index <= old.length && (term === undefined || term === termAt(old, index)))
   return (
-    hadEntry(snapshot.lastIncludedIndex ?? 0, snapshot.lastIncludedTerm) &&
-    (lastLogTerm === 0 || hadEntry(last, lastLogTerm)) &&
+    hasEntry(old, snapshot.lastIncludedIndex ?? 0, snapshot.lastIncludedTerm) &&
+    (lastLogTerm === 0 || hasEntry(old, last, lastLogTerm)) &&
     endsWith(prefix(old, Math.min(last, old.length)), logTail?.entries ?? log)
   )
 }
@@ -233,14 +232,8 @@ const specificName = (
   return isOwnLoss ? 'Restart.own-entries-lost' : name
 }
 
-/** A line's differences from the closest valid step, and the end of that step. */
-export interface Comparison {
-  readonly divergence: Divergence
-  readonly closest: SearchNode
-}
-
 /**
- * Names the differences between a line and the closest valid step.
+ * Names the differences between a line and the closest valid step. Returns the end of that step as `closest`.
  *
  * @param mismatches the reasons why the search with Raft alone failed
  */
@@ -248,7 +241,7 @@ export const compareWithClosest = (
   checkerState: CheckerState,
   { line, number }: NumberedLine,
   mismatches: readonly Mismatch[],
-): Comparison => {
+) => {
   const { spec, context } = checkerState
   const [state = []] = statesOf(checkerState, line.server)
   const unmatched = createLineSearch(context, line, 0)

@@ -56,10 +56,6 @@ export const advanceFallbackState = (
   reached: readonly SearchNode[],
 ): void => {
   if (!checkerState.fallbackStates.has(line.server)) return
-  setFallbackState(
-    checkerState,
-    line,
-    searchFromFallback(checkerState, line)?.nodes[0]?.state,
-    reached,
-  )
+  const next = searchFromFallback(checkerState, line)?.nodes[0]?.state
+  setFallbackState(checkerState, line, next, reached)
 }

@@ -9,15 +9,11 @@ import type { Reason } from '../reasons/Divergence.ts'
 import { receivedBy } from '../search/Received.ts'
 import { mainAction, typeOf } from './DeviationNames.ts'
 
-const differencesIn = (fields: object = {}): readonly FieldDifference[] => {
-  const differences: FieldDifference[] = []
-  for (const field in fields) {
-    const value = (fields as Readonly<Record<string, unknown>>)[field]
+const differencesIn = (fields: object = {}): readonly FieldDifference[] =>
+  Object.entries(fields).flatMap(([field, value]) => {
     const found = findImpossibility(field, value)
-    if (found !== undefined) differences.push({ field, observed: JSON.stringify(value), ...found })
-  }
-  return differences
-}
+    return found ? { field, observed: JSON.stringify(value), ...found } : []
+  })
 
 /** Returns a reason for each part of a line that has an impossible value. */
 export const impossibleParts = (line: TraceLine): readonly Reason[] => {

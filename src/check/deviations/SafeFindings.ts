@@ -7,36 +7,25 @@ import {
   type SafeDeviation,
 } from '../principles/Deviations.ts'
 import { unrequestedChangeOf } from '../principles/WaitingChanges.ts'
-import type { Divergence } from '../reasons/Divergence.ts'
 import { createLineSearch, stepFrom } from '../search/CheckContext.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import type { CheckerState } from '../state/CheckerState.ts'
 import { compareWithClosest, divergenceAt } from './ClosestStep.ts'
 import { uncappedHeartbeats } from './Heartbeats.ts'
 
-interface SafeFindings {
-  readonly benign: readonly SafeDeviation[]
-  readonly suspicious?: readonly SafeDeviation[]
-  readonly mismatches?: readonly Mismatch[]
-  readonly divergence?: Divergence
-}
-
-interface MatchedLine {
-  readonly nodes: readonly SearchNode[]
-  readonly deviations: readonly SafeDeviation[]
-  /** The reasons why the search with Raft alone failed. */
-  readonly mismatches: readonly Mismatch[]
-}
-
 /**
  * Sorts a line's safe deviations by kind, or returns undefined if it has none. A suspicious line also gets
  * its differences from Raft.
+ *
+ * @param mismatches the reasons why the search with Raft alone failed
  */
 export const safeFindingsOf = (
   checkerState: CheckerState,
   numbered: NumberedLine,
-  { nodes, deviations, mismatches }: MatchedLine,
-): SafeFindings | undefined => {
+  nodes: readonly SearchNode[],
+  deviations: readonly SafeDeviation[],
+  mismatches: readonly Mismatch[],
+) => {
   const { line, number } = numbered
   const uncapped = uncappedHeartbeats(checkerState.context, line, nodes)
   if (deviations.length === 0 && uncapped.length === 0) return undefined

@@ -13,8 +13,49 @@ import { lastIncluded } from '../observed/ServerView.ts'
 import { sendsSnapshot } from '../principles/Deviations.ts'
 import type { SearchStop } from '../reasons/InconclusiveReasons.ts'
 import { receivedBy } from '../search/Received.ts'
-import { createOnDemandTracker } from './OnDemandSnapshots.ts'
-import type { SnapshotTransfer } from './SnapshotTransfers.ts'
+import type { SentSnapshot, SnapshotTransfer, TransfersOfLine } from './SnapshotTransfers.ts'
+
+/**
+ * Remembers the snapshots that may have been made on demand, because they were sent before the trace showed
+ * that their sender had stored them.
+ */
+const createOnDemandTracker = (initial: TraceHeader['initial'] = {}) => {
+  const keyOf = (server: string | undefined, index: number): string => `${index} ${server ?? ''}`
+  /** The time at which each server's snapshot was first shown as stored. The header is at time 0. */
+  const storedAt = new Map(
+    Object.entries(initial).map(([id, { snapshot }]) => [
+      keyOf(id, snapshot?.lastIncludedIndex ?? 0),
+      0,
+    ]),
+  )
+  /** The first send of each snapshot. */
+  const sends: (SentSnapshot & { readonly time: number })[] = []
+  const seen = new Set<string>()
+  let time = 0
+  return {
+    /** Takes the snapshots of each line, in the order of checking. */
+    add: (server: string, { stored, sent }: TransfersOfLine): void => {
+      time++
+      for (const key of stored.map((index) => keyOf(server, index)))
+        if (!storedAt.has(key)) storedAt.set(key, time)
+      for (const each of sent) {
+        if (each.first === each.last && storedAt.has(keyOf(each.source, each.first))) continue
+        const key = JSON.stringify(each)
+        if (!seen.has(key)) sends.push({ ...each, time })
+        seen.add(key)
+      }
+    },
+    has: ({ source, dest, index }: SnapshotTransfer): boolean =>
+      sends.some(
+        (sent) =>
+          sent.first <= index &&
+          index <= sent.last &&
+          (sent.dest ?? dest) === dest &&
+          (source ?? sent.source) === sent.source &&
+          (storedAt.get(keyOf(sent.source, index)) ?? Infinity) > sent.time,
+      ),
+  }
+}
 
 /** The installation of a snapshot that was made on demand. */
 interface Installation extends SnapshotTransfer {
@@ -60,18 +101,8 @@ const describeUnseen = ({ line: { server }, number }: CheckedLine): SearchStop =
   remedy: 'log "sent" on each line',
 })
 
-export interface SnapshotVerifier {
-  /** Takes each line in the order of checking. */
-  readonly add: (checked: CheckedLine) => void
-  /** Returns the first snapshot that the lines so far do not verify, if there is one. */
-  readonly firstUnverified: () => SearchStop | undefined
-}
-
 /** Returns undefined if the run has no snapshots. */
-export const createSnapshotVerifier = ({
-  options = [],
-  initial,
-}: TraceHeader): SnapshotVerifier | undefined => {
+export const createSnapshotVerifier = ({ options = [], initial }: TraceHeader) => {
   if (!options.includes('Compaction')) return undefined
   const onDemand = createOnDemandTracker(initial)
   const installations: Installation[] = []
@@ -104,7 +135,8 @@ export const createSnapshotVerifier = ({
     return nodes.every(({ view }) => lastIncluded(view) < origin.index)
   }
   return {
-    add: (checked) => {
+    /** Takes each line in the order of checking. */
+    add: (checked: CheckedLine): void => {
       const { line, number, snapshots } = checked
       if (mayOverstateSnapshot(checked) && !unseen.has(line.server))
         unseen.set(line.server, describeUnseen(checked))
@@ -119,7 +151,8 @@ export const createSnapshotVerifier = ({
       for (const [k, each] of [...earlierDigests, digest].entries())
         compare(first + k, each, originOf(line.server))
     },
-    firstUnverified: () => {
+    /** Returns the first snapshot that the lines so far do not verify, if there is one. */
+    firstUnverified: (): SearchStop | undefined => {
       const first = installations.find((each) => rootOf(each) !== 'log')
       return first ? describeInstallation(first) : [...unseen.values()][0]
     },

@@ -9,20 +9,13 @@ import type { Checker } from '../Checker.ts'
 import { textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import type { Reason, BlockedReceive } from '../reasons/Divergence.ts'
+import type { LogCursor } from './LogCursor.ts'
 
 /** A server whose next line does not match the specification, given the messages sent so far. */
-export interface BlockedServer {
-  readonly server: string
+export interface BlockedServer extends Pick<BlockedReceive, 'server' | 'wasSent' | 'reasons'> {
   readonly line: NumberedLine
   /** The lines after `line`, up to the lookahead limit. */
   readonly later: readonly NumberedLine[]
-  /** True if a message that was already sent matches the one that the line received. */
-  readonly wasSent: boolean
-  /**
-   * If `wasSent`, the reasons why the line still does not match. Otherwise, the reasons why the
-   * sender cannot send the message, if any are known.
-   */
-  readonly reasons: readonly Reason[]
 }
 
 export interface Blame {
@@ -37,10 +30,9 @@ export interface Blame {
 
 /** Returns true if two partially logged messages agree on every field that both of them include. */
 const messagesAgree = (sent: ObservedMessage, received: ObservedMessage): boolean =>
-  Object.entries(received).every(([field, value]) => {
-    const given = Object.entries(sent).find(([name]) => name === field)
-    return given === undefined || deepEqual(given[1], value)
-  })
+  (Object.keys(received) as (keyof ObservedMessage)[]).every(
+    (field) => !(field in sent) || deepEqual(sent[field], received[field]),
+  )
 
 const receivesRequest = ({ line: { line } }: BlockedServer): boolean =>
   line.message?.type?.endsWith('Response') !== true
@@ -152,20 +144,23 @@ const whyNotLeader = (checker: Checker, { line }: NumberedLine): readonly Reason
 export const lowestTerm = (checker: Checker, server: string): number =>
   Math.min(...checker.views(server).map(({ currentTerm }) => currentTerm))
 
-/** Describes the server that is blocked at `line`. */
-export const describeBlocked = (
+/**
+ * Describes a blocked server, reading ahead up to `maxLines` lines without checking them. Returns
+ * undefined if the log has no lines left.
+ */
+export const describeBlocked = async (
   checker: Checker,
-  line: NumberedLine,
-  later: readonly NumberedLine[],
-): BlockedServer => {
-  const { server } = line.line
-  const { messages, reasons } = checker.lookAhead(line.line)
-  const wasSent = messages > 0
-  return {
-    server,
-    line,
-    later,
-    wasSent,
-    reasons: wasSent ? reasons() : whyNotLeader(checker, line),
-  }
+  { log, ahead }: LogCursor,
+  maxLines: number,
+): Promise<BlockedServer | undefined> => {
+  const line = ahead.at(-1)
+  if (line === undefined) return undefined
+  const read: NumberedLine[] = []
+  for (let next; ahead.length + read.length < maxLines && (next = await log.next());)
+    read.push(next)
+  ahead.unshift(...read.reverse())
+  const found = checker.lookAhead(line.line)
+  const wasSent = found.messages > 0
+  const reasons = wasSent ? found.reasons() : whyNotLeader(checker, line)
+  return { server: line.line.server, line, later: ahead.slice(0, -1).reverse(), wasSent, reasons }
 }

@@ -1,7 +1,5 @@
 /** The merge's position in one server's trace file, and the lines that it has read ahead. */
 import type { NumberedLine } from '../../trace/OpenTrace.ts'
-import type { Checker } from '../Checker.ts'
-import { type BlockedServer, describeBlocked } from './Blame.ts'
 
 /** One server's trace file, read lazily. In this directory, "log" never means the Raft log. */
 export interface ServerLog {
@@ -30,23 +28,4 @@ export const readHead = async ({ log, ahead }: LogCursor): Promise<NumberedLine 
   const read = await log.next()
   if (read !== undefined) ahead.push(read)
   return read
-}
-
-/**
- * Describes a blocked server, reading ahead up to `maxLines` lines without checking them. Returns
- * undefined if the log has no lines left.
- */
-export const lookAhead = async (
-  checker: Checker,
-  cursor: LogCursor,
-  maxLines: number,
-): Promise<BlockedServer | undefined> => {
-  const { log, ahead } = cursor
-  const line = ahead.at(-1)
-  if (line === undefined) return undefined
-  const read: NumberedLine[] = []
-  for (let next; ahead.length + read.length < maxLines && (next = await log.next());)
-    read.push(next)
-  ahead.unshift(...read.reverse())
-  return describeBlocked(checker, line, ahead.slice(0, -1).reverse())
 }

@@ -19,10 +19,10 @@ import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import type { CheckedLine, Checker } from '../Checker.ts'
 import { isAccepted } from '../deviations/Acceptance.ts'
 import { deviationNamesOf } from '../deviations/DeviationNames.ts'
-import { assignBlame } from './Blame.ts'
+import { assignBlame, describeBlocked } from './Blame.ts'
 import { createEndedLogs, type EndedLogs, LOG_MAY_END_EARLY } from './EndedLogs.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
-import { type LogCursor, lookAhead, readHead, type ServerLog } from './LogCursor.ts'
+import { type LogCursor, readHead, type ServerLog } from './LogCursor.ts'
 import {
   createMergeHeuristic,
   type Matches,
@@ -248,7 +248,7 @@ const tryBestCandidate = (run: MergeState): 'stuck' | 'done' | CheckedLine | und
 const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   const { checker, cursors, limits } = run
   const looked = await Promise.all(
-    cursors.map((cursor) => lookAhead(checker, cursor, limits.lines)),
+    cursors.map((cursor) => describeBlocked(checker, cursor, limits.lines)),
   )
   const blocked = looked.flatMap((stuck) => stuck ?? [])
   const cursorOf = (server: string) => cursors.find(({ log }) => log.server === server) as LogCursor

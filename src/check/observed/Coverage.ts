@@ -2,8 +2,7 @@
 import type { ActionName } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Constants.ts'
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
-import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { ACTIONS } from '../../trace/RaftTrace.ts'
+import { ACTIONS, type TraceLine } from '../../trace/RaftTrace.ts'
 import { allMessageFields } from '../../trace/Variables.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { stateFields } from './Observation.ts'
@@ -16,11 +15,6 @@ export interface CoverageReport {
   readonly fieldsNeverObserved: readonly string[]
   /** The actions that never occurred although the trace's options allow them. */
   readonly actionsNeverTaken: readonly string[]
-}
-
-export interface CoverageTracker {
-  readonly line: (line: TraceLine, actions: readonly ActionName[]) => void
-  readonly report: () => CoverageReport
 }
 
 const messageKeys = ['type', 'source', 'dest', 'term', ...Object.keys(allMessageFields)]
@@ -38,7 +32,7 @@ const countKeys = (counts: Counts, of: ObservedState | ObservedMessage | undefin
   for (const key in of) counts.set(key, (counts.get(key) ?? 0) + 1)
 }
 
-export const createCoverageTracker = (options: Options): CoverageTracker => {
+export const createCoverageTracker = (options: Options) => {
   const state: Counts = new Map()
   const message: Counts = new Map()
   const sent: Counts = new Map()
@@ -52,14 +46,14 @@ export const createCoverageTracker = (options: Options): CoverageTracker => {
   const fieldCount = ({ group, key }: (typeof allFields)[number]): number =>
     groups[group].get(key) ?? 0
   return {
-    line: (line, taken) => {
+    line: (line: TraceLine, taken: readonly ActionName[]): void => {
       countKeys(state, line.state)
       countKeys(message, line.message)
       for (const observed of line.sent ?? []) countKeys(sent, observed)
       for (const action of taken) actions.set(action, (actions.get(action) ?? 0) + 1)
       if (line.reads?.served?.length && !taken.includes('ServeLeaseRead')) servingLines++
     },
-    report: () => ({
+    report: (): CoverageReport => ({
       fields: Object.fromEntries(
         allFields
           .filter((field) => fieldCount(field) > 0)

@@ -1,5 +1,11 @@
 /** Accessors for the specification's messages, log entries and logs. */
-import { at, type FunctionValue, type SequenceValue } from '../../tla/Embedding.ts'
+import {
+  at,
+  type FunctionValue,
+  type Interner,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 
@@ -35,3 +41,25 @@ export const typeOf = (message: FunctionValue): MessageType =>
 /** Returns the term of the entry at `index` in a log that starts at index 1. */
 export const termAt = (log: SequenceValue, index: number): number =>
   numberAt(at(log, index) as FunctionValue, 'term')
+
+/** Returns true if a log that starts at index 1 reaches `index`, and has `term` there if that is given. */
+export const hasEntry = (log: SequenceValue, index: number, term?: number): boolean =>
+  index === 0 || (index <= log.length && (term === undefined || termAt(log, index) === term))
+
+/** Returns the `count` elements of a sequence that follow position `after`. */
+export const slice = (sequence: SequenceValue, after: number, count: number): readonly Value[] => {
+  const elements: Value[] = []
+  for (let s = prefix(sequence, after + count); elements.length < count; s = s.parent)
+    elements.push(s.last)
+  return elements.reverse()
+}
+
+/** Returns a record with those of its fields replaced for which `fields` has a value. */
+export const withFields = (
+  { fn }: Interner,
+  { domain, values }: FunctionValue,
+  fields: Readonly<Record<string, Value | undefined>>,
+): FunctionValue => {
+  const replaced = domain.items.map((key, k) => fields[textOf(key) ?? ''] ?? (values[k] as Value))
+  return fn(domain, replaced) as FunctionValue
+}

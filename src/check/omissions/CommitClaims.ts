@@ -21,13 +21,6 @@ export const EXCESS_COMMIT: readonly SymptomPattern[] = [
   'earlier-commit-repeated',
 ]
 
-export interface CommitClaims {
-  /** Takes each line in the order of checking. */
-  readonly add: (checked: CheckedLine) => void
-  /** Returns false if a line claims an index that its server cannot ever have committed. */
-  readonly arePossible: () => boolean
-}
-
 const claimOf = ({ leaderCommit = 0, lastIncludedIndex = 0 }: ObservedMessage = {}): number =>
   Math.max(leaderCommit, lastIncludedIndex)
 
@@ -35,7 +28,7 @@ const claimOf = ({ leaderCommit = 0, lastIncludedIndex = 0 }: ObservedMessage = 
 const acknowledgedBefore = ({ before }: CheckedLine): readonly number[] =>
   before().flatMap(({ matchIndex }) => (matchIndex as FunctionValue).values as readonly number[])
 
-export const createCommitClaims = (): CommitClaims => {
+export const createCommitClaims = () => {
   const highest = new Map<string, number>()
   const snapshots = new Map<string, number>()
   const highestOf = (server: string | undefined): number =>
@@ -47,7 +40,8 @@ export const createCommitClaims = (): CommitClaims => {
     (message?.type?.endsWith('Response') === true || claimOf(message) <= highestOf(message?.source))
   let arePossible = true
   return {
-    add: (checked) => {
+    /** Takes each line in the order of checking. */
+    add: (checked: CheckedLine): void => {
       const { line, nodes, suspicious, divergence } = checked
       const { server, state } = line
       if (state?.commitIndex !== undefined) return
@@ -62,6 +56,7 @@ export const createCommitClaims = (): CommitClaims => {
       const unlogged = actions.includes('Restart') ? acknowledgedBefore(checked) : []
       highest.set(server, Math.max(known, ...unlogged))
     },
+    /** Returns false if a line claims an index that its server cannot ever have committed. */
     arePossible: () => arePossible,
   }
 }

@@ -14,6 +14,7 @@ import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { NEXT_INDEX_MOVED } from '../principles/Deviations.ts'
 import { receivedBy } from '../search/Received.ts'
 import type { Acknowledged, IndexInTerm, ServerHistory } from './ServerHistory.ts'
+import { isQuorum } from '../../safety/Voters.ts'
 
 export interface OmissionEvidence extends Pick<CheckedLine, 'line' | 'before'> {
   /** A summary of each server's lines through this one. */
@@ -165,8 +166,7 @@ export const mayHaveQuorum = (evidence: OmissionEvidence): boolean => {
     id === line.server
       ? durableIndex >= commitIndex
       : covers(histories.get(id)?.acknowledged) && covers(responses?.get(id))
-  const isMajority = (ids: readonly string[]) => 2 * ids.filter(hasEntry).length > ids.length
-  return isMajority(voters) && (newVoters.length === 0 || isMajority(newVoters))
+  return isQuorum({ voters, newVoters }, hasEntry)
 }
 
 /** Returns true if the server has received several entries at once, and has yet to acknowledge its whole log. */

@@ -15,6 +15,7 @@ import { createCommitClaims } from './CommitClaims.ts'
 import { type OmissionEvidence, showsInventedEntry } from './OmissionEvidence.ts'
 import { OMISSIONS } from './OmittedFields.ts'
 import { extendHistory, type IndexInTerm, later, type ServerHistories } from './ServerHistory.ts'
+import { showsNoInput } from '../observed/LoggingProfile.ts'
 
 interface FailingLine extends CheckedLine {
   /** The failing deviations that no earlier line has. */
@@ -24,7 +25,7 @@ interface FailingLine extends CheckedLine {
 }
 
 const mayRestart = (line: TraceLine): boolean =>
-  namesOf(line).includes('Restart') || (namesOf(line).length === 0 && line.message === undefined)
+  namesOf(line).includes('Restart') || showsNoInput(line)
 
 /** Returns true if no message can justify commitIndex: it decreases, or passes the logged leaderCommit. */
 const hasUnjustifiedCommitIndex = ({ line, before }: CheckedLine): boolean => {
@@ -96,13 +97,6 @@ const doubtAbout = (failing: FailingLine, evidence: OmissionEvidence): Doubt | u
   }
 }
 
-export interface OmissionReview {
-  /** Takes each line in the order of checking, with the failing deviations that no earlier line has. */
-  readonly add: (checked: CheckedLine, failures: readonly DeviationGroup[]) => void
-  /** Returns a doubt if omitted fields explain the first failing line, and the later ones may follow from it. */
-  readonly doubt: (result: ConformanceResult) => Doubt | undefined
-}
-
 /** The way in which a run's lines and options came about. */
 interface RunOrigin {
   /** True if the lines come from per-server files. */
@@ -114,7 +108,7 @@ interface RunOrigin {
 export const createOmissionReview = (
   { options = [], complete = [], servers, initialVoters = servers }: TraceHeader,
   { isMerged, isInferred }: RunOrigin,
-): OmissionReview => {
+) => {
   const latest = new Map<string, TraceLine>()
   /** They end with the first failing line. */
   const histories: ServerHistories = new Map()
@@ -124,7 +118,8 @@ export const createOmissionReview = (
   let mayHaveRegained = false
   let first: FailingLine | undefined
   let isProved = false
-  const add: OmissionReview['add'] = (checked, failures) => {
+  /** Takes each line in the order of checking, with the failing deviations that no earlier line has. */
+  const add = (checked: CheckedLine, failures: readonly DeviationGroup[]): void => {
     const { line } = checked
     claims.add(checked)
     const { source = '', term, success, matchIndex: index, entries = [] } = line.message ?? {}
@@ -139,7 +134,8 @@ export const createOmissionReview = (
     }
     latest.set(line.server, line)
   }
-  const doubt: OmissionReview['doubt'] = ({ coverage: { fields, actions }, deviations }) => {
+  /** Returns a doubt if omitted fields explain the first failing line, and the later ones may follow from it. */
+  const doubt = ({ coverage: { fields, actions }, deviations }: ConformanceResult) => {
     if (first === undefined || isProved) return undefined
     const { failures } = first
     const takes = (action: ActionName): boolean => action in actions

@@ -26,6 +26,7 @@ import {
 import { trueMessage } from './Messages.ts'
 import {
   after,
+  emptyStep,
   type Extension,
   hasRole,
   named,
@@ -108,11 +109,8 @@ export const inferMatchIndex = (step: PartialStep, m: FunctionValue): PartialSte
   const server = fieldOf(m, 'source')
   const state = followerState(context, server, view.currentTerm)
   if (state === undefined || matchIndex <= peerIndex(view.matchIndex, server)) return undefined
-  const sender = { server, state, view: context.viewOf(state, server), line: { server: source } }
-  const acknowledgment = trueMessage(
-    { ...step, ...sender },
-    { type, dest: line.server, success: true, matchIndex },
-  )
+  const sender = emptyStep(context, source, state)
+  const acknowledgment = trueMessage(sender, { type, dest: line.server, success: true, matchIndex })
   return acknowledgment && take(step, 'match-index-inferred', `Handle${type}`, acknowledgment)
 }
 
@@ -243,15 +241,8 @@ const copyThrough = (step: PartialStep, leader: LeaderState, last: number, isUsu
   const { context, server, view } = step
   if (isUnknownAt(leader, lastIncluded(view) + 1)) return undefined
   const commit = Math.min(view.commitIndex, leader.commitIndex, last)
-  return take(
-    step,
-    nameOfRepair(isUsual),
-    'CopyEntries',
-    server,
-    asArgument(context, leader),
-    last,
-    commit,
-  )
+  const name = nameOfRepair(isUsual)
+  return take(step, name, 'CopyEntries', server, asArgument(context, leader), last, commit)
 }
 
 /**

@@ -231,8 +231,7 @@ export const reasonsFor = (
   const reasons = new Map<string, Reason>()
   for (const mismatch of mismatches) {
     const reason = reasonOf(spec, mismatch, line)
-    const key = JSON.stringify(reason)
-    if (!reasons.has(key)) reasons.set(key, reason)
+    reasons.set(JSON.stringify(reason), reason)
     if (reasons.size === MAX_REASONS) break
   }
   const all = [...reasons.values()]

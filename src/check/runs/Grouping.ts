@@ -128,8 +128,8 @@ const byDirectory = (files: readonly Previewed[]): Groups => {
   )
   const [first = []] = paths
   const differing = first.findIndex((name, k) => paths.some((path) => path[k] !== name))
-  const names = paths.map((path) => path[differing < 0 ? first.length : differing])
-  return [...new Set(names)].map((name) => files.filter((_, k) => names[k] === name))
+  const depth = differing < 0 ? first.length : differing
+  return [...Map.groupBy(files, (_, k) => paths[k]?.[depth]).values()]
 }
 
 const isIdle = ({ preview }: Previewed): boolean =>

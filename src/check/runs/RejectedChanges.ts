@@ -8,12 +8,13 @@ import type { Index } from '../../raft/Scalars.ts'
 import { ETCD_NOTE } from '../../trace/etcd/Header.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { correctEtcdLogs } from './EtcdLogs.ts'
 import type { Doubt } from '../ConformanceResult.ts'
 import { observedRanges } from '../observed/Commands.ts'
 import { mapFiles, type RunFiles } from './PerServerRun.ts'
 import { type LoggedRejection, matchRejections, requestsChange } from './RejectedEntries.ts'
-import { type InputProblem, scanLines } from './TraceSources.ts'
+import { type InputProblem, openSource, scanLines, type TraceSource } from './TraceSources.ts'
+import { correctedLines } from '../../trace/etcd/Rejections.ts'
+import { type OpenTrace } from '../../trace/OpenTrace.ts'
 
 const COMMAND = 'rejected membership change'
 
@@ -109,6 +110,30 @@ const findRejections = async ({ header, files }: RunFiles) => {
           if (partly !== true && !found.has(keyOf(index, term)))
             found.set(keyOf(index, term), { index, term, file: source.file, line: number })
   return found
+}
+
+/**
+ * Returns a run of etcd logs with its corrected translations in memory, or the first problem in one of its logs.
+ * Only another server's log may show the fate of a change.
+ */
+const correctEtcdLogs = async (run: RunFiles): Promise<E.Either<InputProblem, RunFiles>> => {
+  const traces = new Map<TraceSource, OpenTrace>()
+  for (const { source } of run.files) {
+    const opened = await openSource(source)
+    if (E.isLeft(opened)) return opened
+    // A raft-trace that was converted from an etcd log has been corrected already.
+    if (opened.right.changes === undefined) await opened.right.close()
+    else traces.set(source, opened.right)
+  }
+  const replacements = correctedLines([...traces.values()].flatMap(({ changes }) => changes ?? []))
+  const correct = (line: TraceLine): TraceLine => replacements.get(line) ?? line
+  return E.right(
+    mapFiles(run, (source) => ({
+      ...source,
+      decoded: traces.get(source) ?? source.decoded,
+      correct,
+    })),
+  )
 }
 
 interface CorrectedRun {

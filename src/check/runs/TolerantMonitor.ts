@@ -5,11 +5,6 @@ import { createMonitor, type SafetyMonitor } from '../../safety/Monitor.ts'
 import { possibleLine } from '../../trace/ImpossibleValues.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 
-export interface TolerantMonitor extends SafetyMonitor {
-  /** Returns the first line that had an impossible value. */
-  readonly firstImpossible: () => TraceLocation | undefined
-}
-
 const LOG_FIELDS = ['lastLogIndex', 'lastLogTerm', 'logTail'] as const
 
 /** Returns the fields that the monitor must not carry over, because their new value was removed. */
@@ -19,10 +14,10 @@ const unknownFields = (line: TraceLine, { state = {} }: TraceLine, logged: Logge
     .flatMap((name): readonly string[] => (/^(log|lastLog)/.test(name) ? LOG_FIELDS : [name]))
     .filter((name): name is keyof LoggedFields => logged[name as keyof LoggedFields])
 
-/** Returns a monitor to which an impossible value is unknown. */
+/** Returns a monitor to which an impossible value is unknown. `firstImpossible` returns the first line with one. */
 export const createTolerantMonitor = (
   ...[header, order, headerAt, logged = createLoggedFields()]: Parameters<typeof createMonitor>
-): TolerantMonitor => {
+) => {
   const monitor = createMonitor(header, order, headerAt, logged)
   let first: TraceLocation | undefined
   const add: SafetyMonitor['add'] = (line, at) => {

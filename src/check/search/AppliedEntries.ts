@@ -1,10 +1,10 @@
 /** The moves that apply committed entries, and that take a snapshot of them. */
 import { namesOf } from '../../trace/RaftTrace.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
-import { everyIndex, hiddenIndexes, indexesToTry, isLargeBatch } from './Batches.ts'
+import { everyIndex, hiddenIndexes, indexesToTry, isLargeBatch, isListedTwice } from './Batches.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
-import { chain, commitEachIndex, isLeader, isListedTwice, type SearchMove } from './Moves.ts'
+import { chain, commitEachIndex, isLeader, repeating, type SearchMove } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
 import { attempt } from './Take.ts'
 
@@ -27,11 +27,7 @@ export const applyEntries: SearchMove = (search, start) => {
   const goal = search.line.state?.lastApplied ?? start.view.commitIndex
   const [first] = attempt(search, start, 'ApplyEntry')
   if (first === undefined) return []
-  if (isListedTwice(search, 'ApplyEntry')) {
-    const reached = [first]
-    for (const node of reached) reached.push(...applyNext(search, node))
-    return reached
-  }
+  if (isListedTwice(search, 'ApplyEntry')) return repeating(search, [first], applyNext)
   return applyUpTo(search, first, goal)
 }
 
@@ -93,9 +89,7 @@ export const applyListedEntries = (
   const isLogged = search.line.state?.lastApplied !== undefined
   if (isLogged || !search.context.options.ConfigurationAppliedLate)
     return applyEntries(search, start)
-  const reached = [...applyOne(search, start)]
-  for (const node of reached) reached.push(...applyNextChange(search, node))
-  return reached
+  return repeating(search, applyOne(search, start), applyNextChange)
 }
 
 /** Takes a snapshot, after committing and applying the entries that it must cover (§7). */

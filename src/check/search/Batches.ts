@@ -7,6 +7,7 @@
  * leaves it in a variable or a message, and a logged value makes it notable. An unlogged value either can still
  * be reached on a later line, or makes the search try every index. Only `hiddenIndexes` can lose a match.
  */
+import type { ActionName } from '../../raft/Actions.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { observedLastIndex } from '../observed/Observation.ts'
@@ -117,17 +118,24 @@ export const hidesReadIndex = ({ context, line }: LineSearch): boolean => {
 }
 
 /**
+ * Returns true if the line lists an action more than once. The logged values then do not describe
+ * every occurrence of the action.
+ */
+export const isListedTwice = (
+  { line: { actions: listed = [] } }: LineSearch,
+  name: ActionName,
+): boolean => listed.indexOf(name) < listed.lastIndexOf(name)
+
+/**
  * Returns the lowest commitIndex that can matter although neither the line shows it nor a later line can reach it,
  * or Infinity if there is none. For example, a deposed leader keeps its commitIndex, but can commit no more.
  */
-export const lowestHiddenCommit = ({ line }: LineSearch): number => {
-  const { action, actions = [], state = {}, sent } = line
-  const commitsTwice =
-    actions.indexOf('AdvanceCommitIndex') < actions.lastIndexOf('AdvanceCommitIndex')
+export const lowestHiddenCommit = (search: LineSearch): number => {
+  const { action, state = {}, sent } = search.line
   const mayHideLeaderCommit =
     sent?.some((m) => m.type === 'AppendEntriesRequest' && m.leaderCommit === undefined) ??
-    namesOf(line).includes('AppendEntries')
-  if (commitsTwice && mayHideLeaderCommit) return 0
+    namesOf(search.line).includes('AppendEntries')
+  if (isListedTwice(search, 'AdvanceCommitIndex') && mayHideLeaderCommit) return 0
   if (state.commitIndex !== undefined || action === 'CompleteWrite') return Infinity
   const announced = (sent ?? []).map(({ leaderCommit = 0 }) => leaderCommit)
   return Math.max(state.lastApplied ?? 0, ...announced)

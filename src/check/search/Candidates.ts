@@ -98,12 +98,6 @@ const effectOfRequests = (
   return values.includes(undefined) ? undefined : `past ${values.join()}`
 }
 
-export interface RepeatFilter {
-  readonly add: (candidate: FunctionValue) => void
-  /** Returns true if every message in the range has the same effect as a candidate that was added. */
-  readonly has: (range: MessageRange) => boolean
-}
-
 /**
  * Creates a filter that keeps one of the messages that match `observed` and have the same effect in
  * each of the receiver's possible states.
@@ -112,7 +106,7 @@ export const createRepeatFilter = (
   search: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
-): RepeatFilter => {
+) => {
   const isOrdinary = isOrdinaryReceive(search)
   const hasSourceAndTerm = observed.source !== undefined && observed.term !== undefined
   const effectOf = (range: MessageRange): string | undefined => {
@@ -131,13 +125,14 @@ export const createRepeatFilter = (
   }
   const effects = new Set<string | undefined>()
   return {
-    add: (candidate) => {
+    add: (candidate: FunctionValue): void => {
       // A divergent request can have other entries than the requests that it would stand for.
       if (search.context.sent.isDivergent(candidate)) return
       const effect = effectOf(rangeOf(candidate))
       if (effect !== undefined) effects.add(effect)
     },
-    has: (range) => effects.size > 0 && effects.has(effectOf(range)),
+    /** Returns true if every message in the range has the same effect as a candidate that was added. */
+    has: (range: MessageRange): boolean => effects.size > 0 && effects.has(effectOf(range)),
   }
 }
 

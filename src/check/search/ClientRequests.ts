@@ -12,9 +12,9 @@ import {
 import { observedLastIndex } from '../observed/Observation.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import { attemptWithArguments, commandsByIndex } from './Arguments.ts'
-import { isLargeBatch } from './Batches.ts'
+import { isLargeBatch, isListedTwice } from './Batches.ts'
 import type { LineSearch } from './CheckContext.ts'
-import { chain, isLeader, isListedTwice, type SearchMove } from './Moves.ts'
+import { chain, isLeader, type SearchMove } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
 import { attempt } from './Take.ts'
 

@@ -10,9 +10,15 @@ import {
   storedFrom,
 } from '../observed/PendingWrites.ts'
 import { durableIndex, lastIncluded } from '../observed/ServerView.ts'
-import { hidesReadIndex, isLargeBatch, lowestHiddenCommit, notableIndexes } from './Batches.ts'
+import {
+  hidesReadIndex,
+  isLargeBatch,
+  isListedTwice,
+  lowestHiddenCommit,
+  notableIndexes,
+} from './Batches.ts'
 import type { LineSearch } from './CheckContext.ts'
-import { isLeader, isListedTwice, type SearchMove } from './Moves.ts'
+import { isLeader, repeating, type SearchMove } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
 import { mayOmitMessage, receivedBy } from './Received.ts'
 import { attempt } from './Take.ts'
@@ -159,8 +165,4 @@ export const completeListedWrites = (search: LineSearch, node: SearchNode, k: nu
 }
 
 /** Returns the nodes reached by completing zero or more of the pending writes, in order. */
-export const completions: SearchMove = (search, start) => {
-  const reached = [start]
-  for (const node of reached) reached.push(...completeNext(search, node))
-  return reached
-}
+export const completions: SearchMove = (search, start) => repeating(search, [start], completeNext)

@@ -3,10 +3,8 @@
  * input.
  */
 import { type ActionName, actions } from '../../raft/Actions.ts'
-import type { Options } from '../../raft/Constants.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import { isSend } from '../../trace/RaftTrace.ts'
-import { type InputName, isPossible } from '../../mapping/Correspondence.ts'
 import { applyEntries, takeSnapshot } from './AppliedEntries.ts'
 import { clientRequest, lastIndexAfter, sessionRequest } from './ClientRequests.ts'
 import { completeNamedWrite, rulesOutWrite } from './CompletedWrites.ts'
@@ -22,7 +20,7 @@ import {
 import { coversUnwrittenCommits } from '../principles/Handlers.ts'
 import { underLease } from './HeartbeatLeases.ts'
 import { isUnlikelyInput } from './GuessedInputs.ts'
-import { INPUTS, inputTraits } from './InputTraits.ts'
+import { inputTraits } from './InputTraits.ts'
 import type { SearchNode } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
 import { EXACT } from './Strategy.ts'
@@ -140,19 +138,6 @@ const takeLeaderInput = (
   return committed === undefined ? [] : takeNamedAction(search, committed, name, undefined)
 }
 
-const byOptions = new WeakMap<Options, readonly InputName[]>()
-
-/** Returns the inputs, other than messages, that the given options allow. */
-const allowedInputs = (options: Options): readonly InputName[] => {
-  const known = byOptions.get(options)
-  if (known !== undefined) return known
-  const possible = INPUTS.filter(
-    (name) => inputTraits[name].triedOn !== 'no server' && isPossible(name, options),
-  )
-  byOptions.set(options, possible)
-  return possible
-}
-
 /**
  * Returns true if the line rules out Restart, which is the most expensive input to try. A restart
  * never produces a leader, and it cannot lengthen the log unless a write is pending.
@@ -167,7 +152,7 @@ const rulesOutRestart = (search: LineSearch, node: SearchNode): boolean =>
  */
 export const anyInput: SearchMove = (search, node) => [
   node,
-  ...chain(allowedInputs(search.context.options), (name) => {
+  ...chain(search.context.guessedInputs, (name) => {
     if (isUnlikelyInput(search, node, name)) return []
     if (name === 'Restart' && rulesOutRestart(search, node)) return []
     if (name === 'CompleteWrite' && rulesOutWrite(search, node)) return []

@@ -21,22 +21,6 @@ export const knownMatchIndex = (view: ServerView, source: string, term: number):
 }
 
 /**
- * Returns the highest matchIndex that gives the receiver no new information in any of its possible
- * states. Returns undefined unless `observed` is a possibly successful AppendEntries response that
- * has a source and a term but no matchIndex.
- */
-const staleAckThreshold = (
-  observed: ObservedMessage,
-  views: readonly ServerView[],
-): number | undefined => {
-  if (observed.type !== 'AppendEntriesResponse') return undefined
-  const { source, term, success, matchIndex } = observed
-  if (source === undefined || term === undefined) return undefined
-  if (success === false || matchIndex !== undefined) return undefined
-  return Math.min(...views.map((view) => knownMatchIndex(view, source, term)))
-}
-
-/**
  * Returns true if a response acknowledges an index past the end of the leader's log. When both the
  * log length and the response are ambiguous, such a response belongs to a different possible
  * state. Returns false for a response that was sent by a divergent line.
@@ -52,13 +36,15 @@ export const exceedsLog = (
   !sent.isDivergent(message)
 
 /**
- * Returns true if a response acknowledges entries that its sender has since lost in a crash. It then
- * comes from a possible state in which they were durable, which the restart has ruled out.
+ * Returns true if a response fits an unlogged matchIndex only by acknowledging entries that its sender has since lost
+ * in a crash. It then comes from a possible state in which they were durable, which the restart has ruled out.
  */
-export const acknowledgesLostEntries = (
-  { terms }: CheckContext,
+export const isRuledOutByCrash = (
+  { options, terms }: CheckContext,
+  observed: ObservedMessage,
   message: FunctionValue,
 ): boolean => {
+  if (!options.AsynchronousStorage || observed.matchIndex !== undefined) return false
   const record = terms.get(fieldOf(message, 'source'), numberAt(message, 'term'))
   return ((field(message, 'matchIndex') ?? 0) as number) > (record?.lastIndex ?? Infinity)
 }
@@ -72,8 +58,11 @@ export const inferAcknowledgment = (
   { state }: TraceLine,
   views: () => readonly ServerView[],
 ) => {
-  const matchIndex = state?.matchIndex?.[observed.source ?? '']
-  if (matchIndex === undefined || 'matchIndex' in observed) return undefined
-  const known = staleAckThreshold(observed, views()) ?? Infinity
+  const { type, source, term, success } = observed
+  if (type !== 'AppendEntriesResponse' || success === false || 'matchIndex' in observed)
+    return undefined
+  const matchIndex = state?.matchIndex?.[source ?? '']
+  if (matchIndex === undefined || source === undefined || term === undefined) return undefined
+  const known = Math.min(...views().map((view) => knownMatchIndex(view, source, term)))
   return matchIndex > known ? { success: true, matchIndex } : undefined
 }

@@ -16,7 +16,6 @@
  * back to trying all internal actions if that finds no match.
  */
 import { matchingPaths } from './MatchingPaths.ts'
-import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
@@ -45,6 +44,7 @@ import {
   type CheckContext,
 } from './CheckContext.ts'
 import type { Strategy } from './Strategy.ts'
+import { CHANGE_ACTIONS } from '../../progress/Reconfiguration.ts'
 
 export interface LineSearchResult {
   /** The end nodes of the matching paths, one per resulting state. Subsumed states are omitted. */
@@ -120,17 +120,13 @@ const isExact = ({ mismatches }: SearchNode): boolean => mismatches.length === 0
 const hasPendingWrites = ({ view }: SearchNode): boolean => view.stored.length > 1
 
 /** The actions that can become enabled when a leader commits. */
-const NEED_COMMIT: readonly ActionName[] = [
+const NEED_COMMIT: readonly string[] = [
+  ...CHANGE_ACTIONS,
+  'AppendNewConfiguration',
   'BeginReadRound',
   'ServeRead',
   'ServeLeaseRead',
   'StepDown',
-  'AppendNewConfiguration',
-  'AddServer',
-  'RemoveServer',
-  'AddLearner',
-  'RemoveLearner',
-  'ChangeConfiguration',
 ]
 
 /**
@@ -151,9 +147,8 @@ const needsUnlistedCommit = (line: TraceLine, node: SearchNode): boolean => {
 
 /** Returns the messages that the server may have received, if the line may have omitted one. */
 const unloggedMessages = (
-  { context, line, strategy }: LineSearch,
+  { context, line, limit, strategy }: LineSearch,
   views: readonly ServerView[],
-  limit: number,
 ): readonly CandidateMessage[] =>
   mayOmitMessage(context, line)
     ? deliverableMessages(
@@ -252,7 +247,7 @@ export const searchLine = (
   const found = strategy.mayDeviate ? withLastChunks(search, starts, sent) : sent
   const messages: readonly (CandidateMessage | undefined)[] =
     observed === undefined
-      ? [undefined, ...(unlogged?.messages ?? unloggedMessages(search, views, limit))]
+      ? [undefined, ...(unlogged?.messages ?? unloggedMessages(search, views))]
       : found
   const isAmbiguous = starts.length > 1 && found.length > 1
   const failed: (readonly [SearchNode, Message])[] = []

@@ -1,6 +1,6 @@
 /** Computes the messages that a server may have sent when its line omits some or all sends. */
 import type { ActionName } from '../../raft/Actions.ts'
-import { type FunctionValue, type SequenceValue } from '../../tla/Embedding.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import {
   allChunkCounts,
@@ -65,14 +65,8 @@ export const sendsWithHigherCommit = (
 /**
  * Records every request that the server could have sent from the nodes in `reached`. Used for lines
  * that do not log their sends.
- *
- * @param logOf Returns a node's full log, including any compacted entries.
  */
-export const recordPossibleSends = (
-  search: LineSearch,
-  reached: readonly SearchNode[],
-  logOf: (node: SearchNode) => SequenceValue,
-): void => {
+export const recordPossibleSends = (search: LineSearch, reached: readonly SearchNode[]): void => {
   const { context, line, i } = search
   const { sent, terms, vocabulary, options } = context
   const further = line.state?.commitIndex === undefined ? furtherCommitted : () => []
@@ -84,7 +78,7 @@ export const recordPossibleSends = (
   const sentAt = (at: SearchNode, name: ActionName, ...args: readonly Value[]) =>
     chain(attempt(search, at, name, ...args), (next) => next.sent)
   for (const node of nodes) {
-    const log = logOf(node)
+    const log = context.fullLogOf(node)
     const add = (messages: readonly FunctionValue[]): void => {
       for (const message of messages) sent.add(message, log)
     }

@@ -32,7 +32,7 @@ import {
   type MessageRange,
 } from './MessageRows.ts'
 import { matchesMessage } from '../observed/Observation.ts'
-import { field, fieldOf, numberAt, termAt, typeOf } from '../observed/Records.ts'
+import { field, fieldOf, numberAt, slice, termAt, typeOf } from '../observed/Records.ts'
 import { createRows, type RowFilter, type Rows } from './Rows.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
@@ -130,12 +130,8 @@ const createLeaderLogs = (undo: UndoLog, interner: Interner) => {
       return before <= log.length && termAt(log, before) === fieldOf(message, 'prevLogTerm')
     },
     /** Returns the `count` entries after index `before`. The log must have been recorded. */
-    part: (source: Value, term: number, before: number, count: number): SequenceValue => {
-      const entries: Value[] = []
-      let kept = prefix(logOf(source, term) as SequenceValue, before + count)
-      for (; entries.length < count; kept = kept.parent) entries.push(kept.last)
-      return interner.sequence(entries.reverse())
-    },
+    part: (source: Value, term: number, before: number, count: number): SequenceValue =>
+      interner.sequence(slice(logOf(source, term) as SequenceValue, before, count)),
     rewrite: (fromTerm: number, change: (log: SequenceValue) => SequenceValue): void => {
       for (const ofSource of logs.values())
         for (const [term, log] of ofSource)
@@ -305,11 +301,10 @@ const createWildcards = (
     addPossible: (heartbeat: FunctionValue, orLater: boolean): void => {
       rows.add(anyEntriesRow(heartbeat))
       if (!orLater) return
-      const isNew = !rows.has(anyIndexRow(heartbeat))
       rows.add(anyIndexRow(heartbeat))
       const row = rows.numberOf(anyIndexRow(heartbeat))
       const before = prevLogIndexOf(heartbeat)
-      undo.set(earliest, row, isNew ? before : Math.min(before, mustGet(earliest, row)))
+      undo.set(earliest, row, Math.min(before, earliest.get(row) ?? before))
     },
   }
 }

@@ -200,11 +200,14 @@ const forgetPartialSnapshot = (
       undo.assign(record, 'partialSnapshot', 0)
 }
 
-/** Remembers the position of a request that the line rejects. Any other response ends the series. */
-const recordRejection = (
+/**
+ * Remembers the end of a request that the line may accept, and the position of one that it rejects. Any other
+ * response ends the series of rejections.
+ */
+const recordOutcome = (
   undo: UndoLog,
   records: ReadonlyMap<number, TermRecord>,
-  { message: { term = 0, prevLogIndex } = {}, sent }: TraceLine,
+  { message: { term = 0, prevLogIndex, entries = [] } = {}, sent }: TraceLine,
   mustReject: boolean,
 ): void => {
   const record = records.get(term)
@@ -212,16 +215,8 @@ const recordRejection = (
   if (sent?.some(({ success = !mustReject }) => !success))
     undo.assign(record, 'rejections', [...record.rejections.slice(-1), prevLogIndex])
   else if (record.rejections.length > 0) undo.assign(record, 'rejections', [])
-}
-
-const recordAccepted = (
-  undo: UndoLog,
-  records: ReadonlyMap<number, TermRecord>,
-  { message: { term = 0, prevLogIndex, entries = [] } = {} }: TraceLine,
-): void => {
-  const record = records.get(term)
-  const last = prevLogIndex === undefined ? 0 : prevLogIndex + entries.length
-  if (record !== undefined && last > record.accepted) undo.assign(record, 'accepted', last)
+  const last = prevLogIndex + entries.length
+  if (!mustReject && last > record.accepted) undo.assign(record, 'accepted', last)
 }
 
 export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
@@ -284,8 +279,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     },
     recordResponse: (server, line, mustReject) => {
       forgetPartialSnapshot(undo, of(server), line)
-      recordRejection(undo, of(server), line, mustReject)
-      if (!mustReject) recordAccepted(undo, of(server), line)
+      recordOutcome(undo, of(server), line, mustReject)
     },
     recordSend: (message, handledTerm = Infinity) => {
       const acknowledged = acknowledgedBy(message)

@@ -12,19 +12,18 @@ import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { createLineSearch, rootNode } from '../search/CheckContext.ts'
-import { type CheckerState, fullLogOrPlaceholders, statesOf, viewsOf } from './CheckerState.ts'
+import { type CheckerState, statesOf, viewsOf } from './CheckerState.ts'
 
 /** Marks a leader's term as ambiguous if its possible logs conflict, and unmarks it otherwise. */
 export const updateAmbiguousTerms = (
-  checkerState: CheckerState,
+  { context, ambiguousTerms, guessedTerms }: CheckerState,
   nodes: readonly SearchNode[],
 ): void => {
-  const { ambiguousTerms, guessedTerms } = checkerState
-  const { undo } = checkerState.context
+  const { undo } = context
   if (nodes.length === 1 && ambiguousTerms.size === 0) return
   const leading = nodes.filter(isLeader)
   const [longest, ...others] = leading
-    .map((node) => fullLogOrPlaceholders(checkerState, node))
+    .map(context.fullLogOf)
     .toSorted((a, b) => b.length - a.length)
   const term = leading[0]?.view.currentTerm
   if (longest === undefined || term === undefined) return
@@ -86,7 +85,7 @@ export const narrowLeaderStates = (checkerState: CheckerState, { message }: Trac
   const logWithEntries = (state: State): SequenceValue | undefined => {
     const node = rootNode(leader, state)
     const isSender = isLeader(node) && node.view.currentTerm === term && lastIndex(node.view) >= end
-    return isSender ? fullLogOrPlaceholders(checkerState, node) : undefined
+    return isSender ? context.fullLogOf(node) : undefined
   }
   const before = statesOf(checkerState, source)
   const fitting = before.filter((state) => {

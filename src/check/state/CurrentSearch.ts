@@ -1,10 +1,17 @@
-/** Searches a line from its server's possible states, with one strategy and within the limits. */
+/** Searches a line from its server's possible states, within the limits. */
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { endsInterruptedStep, searchInterruptedStep } from '../search/InterruptedStep.ts'
 import { searchLostLines, searchPendingWrites } from '../search/LostLines.ts'
 import { type LineSearchResult, searchLine } from '../search/Search.ts'
 import { EXACT, type Strategy } from '../search/Strategy.ts'
-import { type CheckerState, mayFollowLostLines, statesOf } from './CheckerState.ts'
+import { type CheckerState, mayFollowLostLines, save, statesOf } from './CheckerState.ts'
+import { textOf } from '../observed/Records.ts'
+import { NEXT_INDEX_MOVED } from '../principles/Deviations.ts'
+import { createLineSearch, rootNode } from '../search/CheckContext.ts'
+import { isLeader } from '../search/Moves.ts'
+import { withDeviations } from '../search/Path.ts'
+import { receivedBy } from '../search/Received.ts'
+import { recordPossibleSends } from '../search/UnloggedSends.ts'
 
 /** Chooses the search for a line, which depends on whether a crash came before it. */
 const searchOnce = (
@@ -59,4 +66,34 @@ export const showsSkippedReadIndex = (checkerState: CheckerState, line: TraceLin
         view.readIndex > 0 && view.readIndex < readIndex && readIndex < view.commitIndex,
     )
   )
+}
+
+/**
+ * Retries a line that does not log where its received request starts, assuming that the leaders
+ * that omit their sends have chosen nextIndex freely. Returns undefined, and changes nothing, if the
+ * line still does not match.
+ */
+export const searchWithFreeNextIndex = (
+  checkerState: CheckerState,
+  line: TraceLine,
+): LineSearchResult | undefined => {
+  const { context, limits } = checkerState
+  if (context.isNextIndexFree || receivedBy(line)?.prevLogIndex !== undefined) return undefined
+  const checkpoint = save(checkerState)
+  context.undo.assign(context, 'isNextIndexFree', true)
+  for (const i of context.vocabulary.servers) {
+    const server = textOf(i) ?? ''
+    const sender = createLineSearch(context, { server }, limits.perLine)
+    const leaders = statesOf(checkerState, server)
+      .map((state) => rootNode(sender, state))
+      .filter(
+        (node) => isLeader(node) && context.terms.get(i, node.view.currentTerm)?.unloggedSender,
+      )
+    recordPossibleSends(sender, leaders)
+  }
+  const found = search(checkerState, line, EXACT)
+  if (found.nodes.length === 0) checkpoint.restore()
+  checkpoint.release()
+  const nodes = found.nodes.map((node) => withDeviations(node, [NEXT_INDEX_MOVED]))
+  return nodes.length === 0 ? undefined : { ...found, nodes }
 }

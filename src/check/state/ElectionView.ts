@@ -4,7 +4,6 @@ import type { ServerId } from '../../raft/Scalars.ts'
 import type { RoleTag } from '../../trace/Variables.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
-import { observable } from '../search/CheckContext.ts'
 import { type CheckerState, statesOf } from './CheckerState.ts'
 import type { ElectionView } from '../../progress/ElectionView.ts'
 
@@ -13,16 +12,13 @@ export const electionViewsOf = (
   checkerState: CheckerState,
   id: ServerId,
 ): readonly ElectionView[] => {
-  const { context } = checkerState
-  const { viewOf, vocabulary } = context
+  const { evaluate, viewOf, vocabulary } = checkerState.context
   const server = vocabulary.server(id)
   return statesOf(checkerState, id).map((state) => {
     const view = viewOf(state, server)
-    const configuration = vocabulary.fromConfiguration(
-      observable(context, { server, state, view }).configuration(),
-    )
+    const configuration = vocabulary.fromConfiguration(evaluate('ConfigurationOf', [server], state))
     const isNonVoter =
-      !isVoter(configuration, id) && context.evaluate('MayCampaign', [server], state) !== true
+      !isVoter(configuration, id) && evaluate('MayCampaign', [server], state) !== true
     return {
       role: textOf(view.role) as RoleTag,
       currentTerm: view.currentTerm,

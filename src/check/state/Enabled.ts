@@ -60,17 +60,6 @@ export interface InputContext {
 }
 
 /**
- * Returns the node and, if the implementation expires leader contact automatically, the node after
- * that expiry. Leader contact always expires before an election timeout fires.
- */
-const withExpiredContact = (
-  search: LineSearch,
-  node: SearchNode,
-  { automaticActions }: InputContext,
-): readonly SearchNode[] =>
-  automaticActions.has('LeaderContactLapsed') ? contactVariants(search, node, undefined) : [node]
-
-/**
  * Returns true if a correct leader may reject a requested send. Only the leader knows whether a follower needs
  * the snapshot, because it may keep entries that the snapshot covers.
  */
@@ -105,8 +94,12 @@ const canTake = (
     return byName(start) ? 'sometimes' : 'never'
   if (action === 'ServeLeaseRead' && start.view.readRound === 0) return 'never'
   if (mayRejectSend(start, input, inputContext)) return byName(start) ? 'sometimes' : 'never'
-  if (!dependsOnApplied.has(action))
-    return withExpiredContact(search, start, inputContext).some(byName) ? 'always' : 'never'
+  if (!dependsOnApplied.has(action)) {
+    // Leader contact that expires automatically always does so before an election timeout fires.
+    const expires = inputContext.automaticActions.has('LeaderContactLapsed')
+    const nodes = expires ? contactVariants(search, start, undefined) : [start]
+    return nodes.some(byName) ? 'always' : 'never'
+  }
   if (attempt(search, start, action).length > 0) return 'always'
   if (inputContext.reportedState.lastApplied !== undefined || !byName(start)) return 'never'
   return inputContext.assumesApplied === true ? 'always' : 'sometimes'
@@ -160,13 +153,6 @@ export const enabledness = (
   return results.size === 1 && search.budget.left > 0 ? only : 'sometimes'
 }
 
-const takeInternal = (
-  search: LineSearch,
-  node: SearchNode,
-  name: ActionName,
-): readonly SearchNode[] =>
-  name === 'AdvanceCommitIndex' ? commitEachIndex(search, node) : attempt(search, node, name)
-
 /**
  * Returns the internal actions that the implementation should have taken automatically but did not.
  * Such an action is still enabled in every possible state, and the server reported a field that
@@ -179,9 +165,11 @@ export const pendingInternalActions = (
 ): readonly ActionName[] => {
   const search = createLineSearch(checkerState.context, { server }, checkerState.limits.perLine)
   const nodes = statesOf(checkerState, server).map((state) => rootNode(search, state))
+  const take = (node: SearchNode, name: ActionName) =>
+    name === 'AdvanceCommitIndex' ? commitEachIndex(search, node) : attempt(search, node, name)
   return [...automaticActions]
     .filter((name) =>
       revealingFields[name]?.some((variable) => reportedState[variable] !== undefined),
     )
-    .filter((name) => nodes.every((node) => takeInternal(search, node, name).length > 0))
+    .filter((name) => nodes.every((node) => take(node, name).length > 0))
 }

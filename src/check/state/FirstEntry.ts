@@ -2,11 +2,10 @@
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { matchesRecord } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
-import { createLineSearch, rootNode, stepFrom } from '../search/CheckContext.ts'
 import { type CheckerState, statesOf } from './CheckerState.ts'
 import type { SafeDeviation } from '../principles/Deviations.ts'
 import { appendEntry, repeatedConfiguration } from '../principles/Entries.ts'
-import { hasRole } from '../principles/Step.ts'
+import { emptyStep, hasRole } from '../principles/Step.ts'
 
 /**
  * Appends a configuration entry to a leader's log if `line` receives that entry as the first of the
@@ -19,10 +18,10 @@ export const inferFirstEntry = (
   const { context, states } = checkerState
   const { source, term, prevLogIndex, entries: [first] = [] } = message
   if (source === undefined || term === undefined || first?.configuration === undefined) return []
-  const search = createLineSearch(context, { server: source }, 0)
-  if (context.terms.get(search.i, term)?.unloggedSender === undefined) return []
+  const i = context.vocabulary.server(source)
+  if (context.terms.get(i, term)?.unloggedSender === undefined) return []
   const extended = statesOf(checkerState, source).flatMap((state) => {
-    const step = stepFrom(search, rootNode(search, state))
+    const step = emptyStep(context, source, state)
     const { view } = step
     const isNewLeader =
       hasRole(step, 'Leader') &&
@@ -33,13 +32,13 @@ export const inferFirstEntry = (
     return (matchesRecord(entry, first) ? appendEntry(step, entry) : undefined) ?? []
   })
   for (const step of extended) {
-    context.sent.keepLog(search.i, term, context.fullLogOf(step))
+    context.sent.keepLog(i, term, context.fullLogOf(step))
     context.terms.recordState(step, true)
   }
   if (extended.length > 0)
     context.undo.set(
       states,
-      search.i,
+      i,
       extended.map(({ state }) => state),
     )
   return extended[0]?.deviations ?? []

@@ -10,8 +10,7 @@ import {
   prefix,
   type SequenceValue,
 } from '../../tla/Embedding.ts'
-import type { Value } from '../../tla/Tla.ts'
-import { termAt } from '../observed/Records.ts'
+import { hasEntry, slice } from '../observed/Records.ts'
 import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 
@@ -19,35 +18,6 @@ import type { Vocabulary } from '../observed/Vocabulary.ts'
 export interface ViewWithFullLog {
   readonly view: ServerView
   readonly log: SequenceValue | undefined
-}
-
-/** Returns `log` extended with all but the first `from` elements of `entries`. */
-const appended = (
-  { append }: Interner,
-  log: SequenceValue,
-  entries: SequenceValue,
-  from: number,
-): SequenceValue => {
-  const backwards: Value[] = []
-  for (let s = entries; s.length > from; s = s.parent) backwards.push(s.last)
-  return backwards.reduceRight(append, log)
-}
-
-/**
- * Returns the entries that the snapshot in `after` covers, or undefined if they are unknown. They
- * come from the committed entries or, if this same line commits them, from the server's previous
- * log.
- */
-const compactedPrefix = (
-  { log }: ViewWithFullLog,
-  after: ServerView,
-  committed: SequenceValue,
-): SequenceValue | undefined => {
-  const length = lastIncluded(after)
-  if (length <= committed.length) return prefix(committed, length)
-  return log !== undefined && length <= log.length && termAt(log, length) === includedTerm(after)
-    ? prefix(log, length)
-    : undefined
 }
 
 /**
@@ -66,20 +36,25 @@ export const reconstructFullLog = (
   if (after.snapshot === view.snapshot && log !== undefined) {
     if (after.log === view.log) return log
     const shared = commonLength(view.log, after.log)
-    return appended(interner, prefix(log, lastIncluded(view) + shared), after.log, shared)
+    const added = slice(after.log, shared, after.log.length - shared)
+    return added.reduce(interner.append, prefix(log, lastIncluded(view) + shared))
   }
-  const start = compactedPrefix(before, after, committed)
-  return start && appended(interner, start, after.log, 0)
+  const length = lastIncluded(after)
+  const from = (source: SequenceValue) =>
+    items(after.log).reduce(interner.append, prefix(source, length))
+  if (length <= committed.length) return from(committed)
+  // If this same line commits the compacted entries, only the server's previous log has them.
+  return log && hasEntry(log, length, includedTerm(after)) ? from(log) : undefined
 }
 
 /**
  * Returns a function that builds a full log with a placeholder for each compacted entry. All logs
  * share one placeholder prefix, because a snapshot can cover up to a million entries.
  */
-export const createPlaceholderLogs = (
-  interner: Interner,
-  { unknownCommand }: Pick<Vocabulary, 'unknownCommand'>,
-): ((view: ServerView) => SequenceValue) => {
+export const createPlaceholderLogs = ({
+  interner,
+  unknownCommand,
+}: Vocabulary): ((view: ServerView) => SequenceValue) => {
   const entry = unknownCommand(-1, 0)
   let longest = interner.empty
   const placeholders = (length: number): SequenceValue => {

@@ -9,11 +9,12 @@ import { startOf, type ServerStart } from '../../trace/Initial.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { LineLocation, TraceHeader } from '../../trace/RaftTrace.ts'
 import { type FieldDifference, matchesState, stateDifferences } from '../observed/Observation.ts'
-import { fieldOf, termAt } from '../observed/Records.ts'
+import { hasEntry, withFields } from '../observed/Records.ts'
 import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry, type Vocabulary } from '../observed/Vocabulary.ts'
 import { type CheckContext, observable } from '../search/CheckContext.ts'
 import { type CheckerState, recordFullLogs, registerUnknownCommands } from './CheckerState.ts'
+import { everyIndex } from '../search/Batches.ts'
 
 /** The reason why checking cannot start from the initial state in the trace header. */
 export type InitialStateError = { readonly at: LineLocation } & (
@@ -50,17 +51,11 @@ const snapshotAt = (
 ): Value => {
   const fromLog = log.some(({ configuration }) => configuration !== undefined)
   const configuration = snapshot.configuration ?? (fromLog ? undefined : declared.configuration)
-  return vocabulary.interner.record([
-    ['lastIncludedIndex', snapshot.lastIncludedIndex],
-    ['lastIncludedTerm', snapshot.lastIncludedTerm],
-    [
-      'configuration',
-      configuration?.voters === undefined
-        ? fieldOf(initial, 'configuration')
-        : vocabulary.configuration(configuration),
-    ],
-    ['machine', fieldOf(initial, 'machine')],
-  ])
+  return withFields(vocabulary.interner, initial, {
+    lastIncludedIndex: snapshot.lastIncludedIndex,
+    lastIncludedTerm: snapshot.lastIncludedTerm,
+    configuration: configuration?.voters && vocabulary.configuration(configuration),
+  })
 }
 
 /** Returns the possible initial values of votedFor, given the server's term, role, and header. */
@@ -79,20 +74,11 @@ const possibleVotes = (
 /** Returns at most `maxStates + 1` values, which is enough to show that the limit is exceeded. */
 const possibleCommitIndexes = (
   maxStates: number,
-  { snapshot, log, declared }: ServerStart,
-): readonly number[] => {
-  const { lastIncludedIndex } = snapshot
-  return declared.commitIndex === undefined
-    ? Array.from({ length: Math.min(log.length, maxStates) + 1 }, (_, k) => lastIncludedIndex + k)
+  { snapshot: { lastIncludedIndex: first }, log, declared }: ServerStart,
+): readonly number[] =>
+  declared.commitIndex === undefined
+    ? everyIndex(first, first + Math.min(log.length, maxStates))
     : [declared.commitIndex]
-}
-
-/**
- * Returns the value of `stored`: the durable log, followed by the log after each pending write.
- * Each pending write adds one entry.
- */
-const storedStates = (log: SequenceValue, written: number): readonly SequenceValue[] =>
-  Array.from({ length: log.length - written + 1 }, (_, k) => prefix(log, written + k))
 
 /** Returns a server's initial states. They differ in votedFor, commitIndex and leadershipTransfer. */
 const statesOf = (
@@ -114,13 +100,15 @@ const statesOf = (
     ),
   )
   const mayHaveHeard = start.declared.heardFromLeader ?? (options.PreVote || options.CheckQuorum)
+  // The durable log is followed by the log after each pending write, which adds one entry.
+  const lengths = options.AsynchronousStorage
+    ? everyIndex(start.durableIndex - covered, log.length)
+    : []
   const common = context.put(initial, i, {
     ...vocabulary.withObserved(view, start.declared),
     heardFromLeader: start.role === 'Follower' && mayHaveHeard,
     log,
-    stored: interner.sequence(
-      options.AsynchronousStorage ? storedStates(log, start.durableIndex - covered) : [],
-    ),
+    stored: interner.sequence(lengths.map((length) => prefix(log, length))),
     snapshot: snapshotAt(vocabulary, start, view.snapshot as FunctionValue),
     lastApplied,
   })
@@ -153,9 +141,7 @@ const initialFullLogs = ({
   const fullLogOf = (view: ServerView): SequenceValue | undefined => {
     const index = lastIncluded(view)
     if (index === 0) return view.log
-    const known = [...fullLogs.values()].find(
-      (log) => log.length >= index && termAt(log, index) === includedTerm(view),
-    )
+    const known = [...fullLogs.values()].find((log) => hasEntry(log, index, includedTerm(view)))
     if (known !== undefined) return items(view.log).reduce(append, prefix(known, index))
     const mayBeKnown = [...fullLogs.values()].some(({ length }) => length > 0)
     return mayBeKnown ? undefined : withPlaceholderPrefix(view)
