@@ -87,7 +87,7 @@ export const noteGapsOfRun = (monitor: MonitorState, headerAt: TraceLocation): v
     (rule) => !VALUE_RULES.includes(rule) || isExercised(monitor, rule),
   )
   if (header.mayLoseLines === true) recordGap(findings, rules, 'lostLines', headerAt)
-  const silent = servers.values().find(isSilent)
+  const silent = [...servers.values()].find(isSilent)
   if (silent ?? (monitor.latestLeaderTerm > 0 && showsSilentServer(monitor)))
     recordGap(findings, rules, 'silentServer', silent?.heardAt ?? headerAt)
   if (!monitor.logged.reads) recordGap(findings, READ_RULES, 'reads', headerAt)

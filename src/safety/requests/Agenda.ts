@@ -77,7 +77,7 @@ const allCausesRead = (monitor: MonitorState, horizon: Horizon): Assumptions => 
 }
 
 /** The excuses that a later line can prove true, for example by showing an entry's command. */
-const PROVISIONAL: readonly Excuse[] = ['unknownCommands', 'initialValue', 'otherServer']
+const PROVISIONAL: readonly Excuse[] = ['unknownCommands', 'initialValue', 'otherServer', 'applied']
 
 const MAX_WAITING = 2 * WINDOW_SIZE
 

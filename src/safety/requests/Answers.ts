@@ -28,7 +28,9 @@ const initialRequests = ({ header }: MonitorState, server: ServerFacts) => {
 export const createAnswerCheck = ({ monitor, agenda, arrivals }: ResultContext) => {
   const { initial = {} } = monitor.header
   const beganEarlier = Object.values(initial).some(({ currentTerm = 0 }) => currentTerm > 0)
-  const earlier = new Map(monitor.servers.values().map((it) => [it, initialRequests(monitor, it)]))
+  const earlier = new Map(
+    Array.from(monitor.servers.values(), (it) => [it, initialRequests(monitor, it)]),
+  )
   /** True once a server has answered a request that did not arrive there, as a leader may after forwarding. */
   let answersForOthers = false
   return (step: MonitoredStep, command: string, isFailure: boolean): boolean => {

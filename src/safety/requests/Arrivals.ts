@@ -102,7 +102,7 @@ export const createArrivals = (monitor: MonitorState) => {
   return {
     isComplete,
     /** The commands through this index arrived before the trace began. */
-    initialLength: Math.max(...servers.values().map(({ logLength = 0 }) => logLength)),
+    initialLength: Math.max(...[...servers.values()].map(({ logLength = 0 }) => logLength)),
     tallyOf,
     tallyNamed,
     mayHaveLost,

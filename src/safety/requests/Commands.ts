@@ -23,7 +23,7 @@ import { type MonitoredStep, onlyConcernsClients } from '../MonitoredStep.ts'
 import type { MonitorState, ServerFacts } from '../MonitorState.ts'
 import type { OpaqueValue } from './Values.ts'
 import { createRefusals, type Refusals } from './Refusals.ts'
-import { createHashWindow, createWindow, WINDOW_SIZE } from '../Window.ts'
+import { createHashWindow, createWindow, type SlidingWindow, WINDOW_SIZE } from '../Window.ts'
 
 /** The entries of one term that hold the same command. */
 export interface CommandCopies {
@@ -206,6 +206,12 @@ const createAppendLog = (monitor: MonitorState) => {
     const isUnnamed = (configuration ?? registration) !== undefined
     return { term, hash, clientId, sequenceNum, isUnnamed, at: content.at }
   }
+  const committedAt = (index: number): Appended | undefined => {
+    const { committed } = monitor
+    const term = committed && index <= committed.index && termAt(logs, committed.term, index)
+    const content = term ? contentAt(term, index) : undefined
+    return content?.isPresumed === true ? undefined : content
+  }
   const forgottenThrough = (): number =>
     indexOfContent(Math.max(logs.contents.forgottenThrough(), appended.forgottenThrough()))
   return {
@@ -213,6 +219,7 @@ const createAppendLog = (monitor: MonitorState) => {
     refusals,
     add,
     contentAt,
+    committedAt,
     forgottenThrough,
     hidesEntries: () => hasHiddenEntries,
   }
@@ -232,6 +239,22 @@ const addCopy = (command: KnownCommand, entry: EntryFact): void => {
     copies.collected = Math.max(0, copies.collected - WINDOW_SIZE)
   }
   command.isPartial = true
+}
+
+const addCommand = (
+  commands: SlidingWindow<KnownCommand>,
+  hash: number,
+  session: number | undefined,
+  entry: EntryFact,
+): void => {
+  const command = commands.get(hash) ?? {
+    byTerm: [],
+    session,
+    isPartial: commands.mayHaveForgotten(hash),
+  }
+  if (command.session !== session) command.session = undefined
+  addCopy(command, entry)
+  commands.set(hash, command)
 }
 
 export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
@@ -268,15 +291,7 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       hasSkipped ||= content?.isPresumed ?? content === undefined
       if (content?.isUnnamed === true) unnamedEntries++
       if (content === undefined || content.hash === null) continue
-      const session = sessionOf(content)
-      const command = commands.get(content.hash) ?? {
-        byTerm: [],
-        session,
-        isPartial: commands.mayHaveForgotten(content.hash),
-      }
-      if (command.session !== session) command.session = undefined
-      addCopy(command, { term, index, at: content.at })
-      commands.set(content.hash, command)
+      addCommand(commands, content.hash, sessionOf(content), { term, index, at: content.at })
       hasCommands = true
     }
     return true
@@ -293,8 +308,8 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
   const awaitsCommand = (server?: string): boolean => {
     const mayBe = (id: string | undefined): boolean => (server ?? id) === (id ?? server)
     return (
-      appends.servers.entries().some(([id, own]) => own.unshownInTerm !== undefined && mayBe(id)) ||
-      logs.grown.values().some((term) => mayBe(terms.get(term)?.leader?.id))
+      [...appends.servers].some(([id, own]) => own.unshownInTerm !== undefined && mayBe(id)) ||
+      [...logs.grown].some((term) => mayBe(terms.get(term)?.leader?.id))
     )
   }
   const mayLack = (server?: string): boolean => hasLostTrack || awaitsCommand(server)
@@ -304,7 +319,7 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
     !hasSkipped &&
     !appends.hidesEntries() &&
     !mayLack() &&
-    appends.servers.values().every(isIndexed)
+    [...appends.servers.values()].every(isIndexed)
   return {
     add: (step) => {
       appends.add(step)
@@ -322,11 +337,6 @@ export const createCommandIndex = (monitor: MonitorState): CommandIndex => {
       for (const term of logs.grown) if (indexTerm(term, true)) logs.grown.delete(term)
     },
     mayHaveForgotten: commands.mayHaveForgotten,
-    committedAt: (index) => {
-      const { committed } = monitor
-      const term = committed && index <= committed.index && termAt(logs, committed.term, index)
-      const content = term ? appends.contentAt(term, index) : undefined
-      return content?.isPresumed === true ? undefined : content
-    },
+    committedAt: appends.committedAt,
   }
 }

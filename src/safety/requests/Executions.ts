@@ -44,6 +44,16 @@ const differ = (a: OpaqueValue | undefined, b: OpaqueValue | undefined): boolean
 const repeats = (known: OpaqueValue | undefined, value: unknown): boolean =>
   value === undefined || known?.hash === hashOfJson(value)
 
+/** Returns an entry without the values that earlier lines have shown. */
+const newsIn = (entry: AppliedEntry, first: Execution | undefined, at: TraceLocation) => ({
+  index: entry.index,
+  skipped: entry.skipped ?? false,
+  ...(!first?.response && { response: entry.response }),
+  ...(!first?.writes && entry.writes && { writes: entry.writes }),
+  isFirst: first === undefined,
+  at,
+})
+
 /** Tracks the commands whose effect is known. They may be added in any order. */
 export const createKnownEffects = (commands: CommandIndex) => {
   /** For an index, an earlier one such that the effect of every entry after it is known. */
@@ -100,12 +110,7 @@ export const createExecutions = (
       value === undefined ? undefined : opaque(value, at),
     )
     const execution = { skipped, response, writes, at }
-    const news = {
-      ...(response && !first?.response && { response: entry.response }),
-      ...(entry.writes && !first?.writes && { writes: entry.writes }),
-    }
-    if (uncommitted.length < WINDOW_SIZE)
-      uncommitted.push({ index, skipped, ...news, isFirst: !first, at })
+    if (uncommitted.length < WINDOW_SIZE) uncommitted.push(newsIn(entry, first, at))
     if (first === undefined) return known.set(index, execution)
     if (
       first.skipped !== skipped ||

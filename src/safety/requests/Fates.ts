@@ -53,7 +53,10 @@ export const createFateWatch = <Item>(monitor: MonitorState): FateWatch<Item> =>
   const terms = new Map<number, WatchedTerm<Item>>()
   return {
     add: ({ term, index }, item) => {
-      const watched = terms.get(term) ?? { byIndex: new Map(), ...boundsOf(monitor, term) }
+      const watched: WatchedTerm<Item> = terms.get(term) ?? {
+        byIndex: new Map(),
+        ...boundsOf(monitor, term),
+      }
       terms.set(term, watched)
       const items = watched.byIndex.get(index) ?? []
       watched.byIndex.set(index, items)
@@ -61,7 +64,9 @@ export const createFateWatch = <Item>(monitor: MonitorState): FateWatch<Item> =>
     },
     takeDecided: () => {
       const decided: Item[][] = []
-      for (const [term, watched] of terms.entries().take(MAX_TERMS)) {
+      let visited = 0
+      for (const [term, watched] of terms) {
+        if (++visited > MAX_TERMS) break
         for (const index of advance(watched, boundsOf(monitor, term))) {
           if (index > watched.committedThrough && index <= watched.lostAfter) continue
           decided.push(watched.byIndex.get(index) ?? [])

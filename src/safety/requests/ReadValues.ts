@@ -82,6 +82,8 @@ export const createReadValueCheck = (context: ResultContext) => {
       (fateOf(monitor, { term, index: length, at }) !== 'committed' ||
         effects.lastUnknown(length) > after ||
         versionsOf(hash).some((each) => each.index > after && each.index <= length && fits(each)))
+    // An earlier value is fresh only if the lines show every commit that preceded the read.
+    const earlierResult = begun ? monitor.order === 'real-time' || 'order' : 'readStart'
     /** Compares the value with the key's versions from the index `required` on. */
     const judge = (required = begun?.own): RuleAttempt => {
       if (index === undefined) return 'lastApplied'
@@ -94,13 +96,10 @@ export const createReadValueCheck = (context: ResultContext) => {
       const [oldest, newest] = [versions[first], versions[last]]
       if (oldest === undefined || newest === undefined) return 'limit'
       if (oldest.index < effects.lastUnknown(index)) return 'applied'
-      if (
-        fits(oldest) &&
-        (oldest.index > 0 || initial.confirm(key, value, () => mayBeDirty(index)))
-      )
-        // An earlier value is fresh only if the lines show every commit that preceded the read.
-        return first === last || (begun ? monitor.order === 'real-time' || 'order' : 'readStart')
-      const expected = fits(oldest) ? undefined : (newest.value ?? initial.get())
+      const isPossible = fits(oldest)
+      if (isPossible && (oldest.index > 0 || initial.confirm(key, value, () => mayBeDirty(index))))
+        return first === last || earlierResult
+      const expected = isPossible ? undefined : (newest.value ?? initial.get())
       const shown = showDiffering(value, expected)
       const reason = expected
         ? `the value at index ${index} is ${showDiffering(expected, value)}` +

@@ -33,13 +33,12 @@ interface ResponseCounts {
   successes: number
 }
 
-export const createResponseCheck = (
-  context: ResultContext,
+/** Tracks the responses that each command's entries have produced, by `pairOf`. */
+const createProducedResponses = (
+  { monitor, commands, arrivals }: ResultContext,
   executions: Executions,
   isExecuted: (session: number) => boolean,
 ) => {
-  const { monitor, commands, agenda, arrivals, opaque } = context
-  /** The responses that each command's entries have produced, by `pairOf`. */
   const produced = createHashWindow<ResponseCounts>()
   const produce = (pair: number, skipped = false): ResponseCounts => {
     const counts = produced.get(pair) ?? { isSkipped: true, executions: 0, successes: 0 }
@@ -55,22 +54,33 @@ export const createResponseCheck = (
     counts.executions++
     arrivals.tallyOf(hash).responses++
   }
-  /** Collects the responses that were logged before their commands. Returns false if an entry lacks its response. */
-  const collect = (hash: number, command: KnownCommand, copies: CommandCopies): boolean => {
+  /** Collects the responses that were logged before their commands. Returns the fate of the first entry that lacks one. */
+  const collect = (hash: number, command: KnownCommand, copies: CommandCopies) => {
     for (let entry; (entry = copies.entries[copies.collected]); copies.collected++) {
       const fate = fateOf(monitor, entry)
-      if (fate !== 'committed') return fate === 'lost'
+      if (fate !== 'committed') return fate
       const { skipped = false, response } = executions.find(entry.index) ?? {}
       const session = sessionOf(commands.committedAt(entry.index))
       if (response !== undefined) {
         produce(pairOf(hash, response.hash), skipped)
         command.latest = { entry, response }
-      } else if (!skipped) return false
+      } else if (!skipped) return fate
       // A session answers a skipped retry with its saved response, unless a line gives another (dissertation §6.3).
       else if (session === undefined || !isExecuted(session)) command.hasSilentSkip = true
     }
-    return true
+    return undefined
   }
+  return { ...produced, execute, collect }
+}
+
+/** @param isExecuted returns true if the request with this `sessionOf` has been executed */
+export const createResponseCheck = (
+  context: ResultContext,
+  executions: Executions,
+  isExecuted: (session: number) => boolean,
+) => {
+  const { commands, agenda, arrivals, opaque } = context
+  const produced = createProducedResponses(context, executions, isExecuted)
   const check = (step: MonitoredStep, success: CommandValue): void => {
     const [hash, at] = [hashOfText(success.command), locationOf(step.at)]
     const value = opaque(success.value, at)
@@ -92,14 +102,13 @@ export const createResponseCheck = (
     const compareWithEntries = (command?: KnownCommand): RuleAttempt | undefined => {
       if (command === undefined)
         return commands.knowsAll() ? 'successWithoutEntry' : 'unknownCommands'
-      const isComplete = command.byTerm
-        .map((copies) => collect(hash, command, copies))
-        .every(Boolean)
+      const lacking = command.byTerm.map((copies) => produced.collect(hash, command, copies))
       if (produced.get(pair)) return undefined
       if (produced.mayHaveForgotten(pair)) return 'limit'
-      if (!isComplete || command.latest === undefined) return 'applied'
+      if (lacking.includes('committed') || command.latest === undefined) return 'applied'
       const { entry, response } = command.latest
       const found = differsFrom(response, `its entry ${entry.index} produced`, entry)
+      if (lacking.includes('open')) return { ...found, unless: 'applied' }
       if (command.isPartial) return { ...found, unless: 'repeatedCommand' }
       return command.hasSilentSkip ? { ...found, unless: 'skippedRetry' } : found
     }
@@ -132,5 +141,5 @@ export const createResponseCheck = (
       return counts ? compareWithArrivals(counts) : (mismatch ?? 'limit')
     })
   }
-  return { execute, check }
+  return { execute: produced.execute, check }
 }

@@ -134,6 +134,12 @@ const DOUBTS: Readonly<Record<string, readonly [ScriptedCluster, RegExp]>> = {
     ),
     /suspected: ResponseMatchesEntry.*Next: log the response of each skipped entry/,
   ],
+  'an uncommitted retry': [
+    executed(ALL)
+      .append({ value: 'x=1' }, { results: { arrived: ['x=1'] } })
+      .add({ server: 's1', results: succeeds('error') }),
+    /suspected: ResponseMatchesEntry.*Next: log the run until every entry/,
+  ],
   'the command of an entry': [
     tell(executed(ALL).append({}, { action: 'ClientRequest' }).round(), succeeds('error')),
     /suspected: ResponseMatchesEntry.*Next: log the value of every entry/,
