@@ -57,7 +57,7 @@ export const createAnswerCheck = ({ monitor, agenda, arrivals }: ResultContext) 
             `The command ${shown} was answered ${times(answered)}, but ${arrival}.`,
             previous,
           ] as const
-        return arrivals.judgeExcess(tally, { describe, at, mayPrecedeTrace: beganEarlier }, horizon)
+        return arrivals.checkExcess(tally, { describe, at, mayPrecedeTrace: beganEarlier }, horizon)
       }
       if ((unanswered ?? 1) > 0 || (horizon !== 'line' && !isSurplus)) return true
       if (answersForOthers) return 'otherServer'

@@ -119,8 +119,8 @@ export const createArrivals = (monitor: MonitorState) => {
         tally.unanswered = withValue(tally.unanswered, server, count + 1)
       }
     },
-    /** Judges events that outnumber their command's arrivals. */
-    judgeExcess: (
+    /** Checks events that outnumber their command's arrivals. */
+    checkExcess: (
       { arrived, hash }: RequestTally,
       demand: Demand,
       horizon: Horizon,

@@ -10,7 +10,7 @@ import type { ResultContext } from './ResultContext.ts'
 
 const RULE = 'ExecutedAtMostOnce'
 
-const judgeExecutions = (
+const checkExecutions = (
   arrivals: Arrivals,
   tally: RequestTally,
   at: TraceLocation,
@@ -30,7 +30,7 @@ const judgeExecutions = (
       executed.previous,
       executed.last,
     ] as const
-  return arrivals.judgeExcess(tally, { describe, at }, horizon)
+  return arrivals.checkExcess(tally, { describe, at }, horizon)
 }
 
 export const createDuplicateCheck = ({ monitor, commands, agenda, arrivals }: ResultContext) => {
@@ -64,14 +64,14 @@ export const createDuplicateCheck = ({ monitor, commands, agenda, arrivals }: Re
     if (session === undefined && tally.executed.count > 1)
       recordGap(findings, [RULE], 'sessionless', at)
     // The entry is committed, so its arrival cannot be in the server's next step. That of a retry could be.
-    agenda.settle(RULE, step, at, (now) => judgeExecutions(arrivals, tally, at, now), 'step')
+    agenda.settle(RULE, step, at, (now) => checkExecutions(arrivals, tally, at, now), 'step')
   }
   /** Counts a definite failure on the server where its request arrived. */
   const fail = (step: MonitoredStep, command: string): void => {
     const [tally, at] = [arrivals.tallyNamed(command), locationOf(step.at)]
     tally.failed = plus(tally.failed, at)
     if (tally.executed.count > 0)
-      agenda.settle(RULE, step, at, (now) => judgeExecutions(arrivals, tally, at, now))
+      agenda.settle(RULE, step, at, (now) => checkExecutions(arrivals, tally, at, now))
   }
   const finish = (): void => {
     const applied = [...servers.values()].map(({ lastApplied }) => lastApplied?.index ?? 0)

@@ -63,7 +63,7 @@ const ownCopies = (
 const ADVICE =
   'If the server only refused a retry, or its error leaves the outcome open, as a timeout does, do not list the command under "failed".'
 
-/** Judges a failure. `isAwaited` is true if the current line has decided one of its entries. */
+/** Checks a failure. `isAwaited` is true if the current line has decided one of its entries. */
 const decide = (
   { monitor }: ResultContext,
   { server, shown, candidates, followsSuccess, unless, at }: ReportedFailure,

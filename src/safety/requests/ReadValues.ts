@@ -85,7 +85,7 @@ export const createReadValueCheck = (context: ResultContext) => {
     // An earlier value is fresh only if the lines show every commit that preceded the read.
     const earlierResult = begun ? monitor.order === 'real-time' || 'order' : 'readStart'
     /** Compares the value with the key's versions from the index `required` on. */
-    const judge = (required = begun?.own): RuleAttempt => {
+    const compare = (required = begun?.own): RuleAttempt => {
       if (index === undefined) return 'lastApplied'
       const versions = versionsOf(hash)
       const from = Math.min(index, required?.index ?? 0)
@@ -118,9 +118,9 @@ export const createReadValueCheck = (context: ResultContext) => {
       }
     }
     agenda.settle('ReadMatchesState', step, at, () => {
-      const strict = mayBeRealTime(monitor) ? judge(begun?.required) : judge()
+      const strict = mayBeRealTime(monitor) ? compare(begun?.required) : compare()
       // A value that is wrong in every order of the lines is the better finding.
-      const loose = typeof strict === 'object' ? judge() : strict
+      const loose = typeof strict === 'object' ? compare() : strict
       return typeof loose === 'object' && !('unless' in loose && loose.unless) ? loose : strict
     })
   }

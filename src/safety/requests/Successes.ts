@@ -109,11 +109,11 @@ const allAttemptsRead = (
 }
 
 /**
- * Judges a success whose command is in no entry.
+ * Checks a success whose command is in no entry.
  *
  * @param names the names of such successes so far. Each configuration or registration can account for one.
  */
-const judgeAbsence = (
+const checkAbsence = (
   { monitor, commands }: ResultContext,
   { server, shown, hash, at }: ReportedSuccess,
   horizon: Horizon,
@@ -133,8 +133,8 @@ const judgeAbsence = (
   }
 }
 
-/** Judges a success whose entries are all lost. `entry` is the first of those from the latest term. */
-const judgeLoss = (
+/** Checks a success whose entries are all lost. `entry` is the first of those from the latest term. */
+const checkLoss = (
   context: ResultContext,
   success: ReportedSuccess,
   entry: EntryFact,
@@ -198,8 +198,8 @@ const follow = (
   const entries = copiesOf(context, success).map((copies) => copies.entries[0])
   const fates = entries.map((entry) => fateOf(context.monitor, entry))
   const last = entries.at(-1)
-  if (last === undefined) return judgeAbsence(context, success, horizon, names)
-  if (fates.every((fate) => fate === 'lost')) return judgeLoss(context, success, last, horizon)
+  if (last === undefined) return checkAbsence(context, success, horizon, names)
+  if (fates.every((fate) => fate === 'lost')) return checkLoss(context, success, last, horizon)
   const until = fates.includes('committed') ? undefined : entries[fates.indexOf('open')]
   if (until !== undefined && horizon === 'end') refuteByReplicas(context, success, true)
   return { gap: success.isCounted ? undefined : gapOf(context, success), until }
