@@ -11,11 +11,15 @@ import { attempt } from './Take.ts'
 const applyOne: SearchMove = (search, node) =>
   node.view.lastApplied < node.view.commitIndex ? attempt(search, node, 'ApplyEntry') : []
 
+/** Applies at least one entry, and all entries through index `goal`. */
+const applyThrough = (search: LineSearch, node: SearchNode, goal: number): readonly SearchNode[] =>
+  chain(applyOne(search, node), (first) => applyUpTo(search, first, goal))
+
 /** Applies one entry, or in a large batch all entries through the next notable one. */
 export const applyNext: SearchMove = (search, node) => {
   const { lastApplied, commitIndex } = node.view
   const [goal = 0] = indexesToTry(search, node, lastApplied + 1, commitIndex)
-  return chain(applyOne(search, node), (first) => applyUpTo(search, first, goal))
+  return applyThrough(search, node, goal)
 }
 
 /**
@@ -68,9 +72,7 @@ const snapshotEnds = (search: LineSearch, node: SearchNode): readonly number[] =
  */
 export const applyNextChange: SearchMove = (search, node) => {
   const index = nextUnappliedChange(node.view)
-  return index === undefined
-    ? []
-    : chain(applyOne(search, node), (first) => applyUpTo(search, first, index))
+  return index === undefined ? [] : applyThrough(search, node, index)
 }
 
 /**
@@ -100,9 +102,7 @@ export const takeSnapshot: SearchMove = (search, start) =>
         ? commitEachIndex(search, start).filter(({ view }) => view.commitIndex >= end)
         : [start]
     return chain(committed, (node) => {
-      const applied = end > node.view.lastApplied ? applyOne(search, node) : [node]
-      return chain(applied, (first) =>
-        chain(applyUpTo(search, first, end), (ready) => attempt(search, ready, 'TakeSnapshot')),
-      )
+      const applied = end > node.view.lastApplied ? applyThrough(search, node, end) : [node]
+      return chain(applied, (ready) => attempt(search, ready, 'TakeSnapshot'))
     })
   })

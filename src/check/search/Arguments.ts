@@ -68,14 +68,11 @@ const possibleValues: Readonly<Record<keyof ObservedArguments, PossibleValues>> 
 /**
  * Takes an action with every combination of arguments that the line allows, and returns the successors.
  * The action's first parameter must be the server `i`.
- *
- * @param recipient the value of `j`, if a logged message determines it
  */
 export const attemptWithArguments = (
   search: LineSearch,
   node: SearchNode,
   name: ActionName,
-  recipient?: Value,
 ): readonly SearchNode[] => {
   const { parameters } = actions[name]
   const complete = (args: readonly Value[]): readonly SearchNode[] => {
@@ -83,7 +80,6 @@ export const attemptWithArguments = (
     if (parameter === undefined) return attempt(search, node, name, ...args)
     if (parameter === 'i' || parameter === 'm')
       throw new Error(`${parameter} must be the first parameter of ${name} in src/raft/Actions.ts`)
-    if (parameter === 'j' && recipient !== undefined) return complete([...args, recipient])
     const reached: SearchNode[] = []
     for (const value of possibleValues[parameter](search, node)) {
       if (search.budget.left <= 0) break

@@ -44,7 +44,7 @@ const mayHaveAdvanced = (search: LineSearch, node: SearchNode, j: Value, N: numb
   N <= lastPipelined(search, node) + 1
 
 /**
- * Returns the node with nextIndex[j] set to `N`. Returns no nodes if that takes a deviation that
+ * Returns the node with nextIndex[j] set to `N`. Returns undefined if that takes a deviation that
  * the search does not allow, or if `N` is outside the range from matchIndex[j] + 1 to the last log
  * index + 1.
  *
@@ -56,12 +56,12 @@ const moveNextIndex = (
   j: Value,
   N: number,
   conforms = mayHaveAdvanced(search, node, j, N),
-): readonly SearchNode[] => {
-  if (N === peerIndex(node.view.nextIndex, j)) return [node]
-  if (!conforms && !mayDeviate(search)) return []
+): SearchNode | undefined => {
+  if (N === peerIndex(node.view.nextIndex, j)) return node
+  if (!conforms && !mayDeviate(search)) return undefined
   const moved = setNextIndex(stepFrom(search, node), j, N)
-  if (moved === undefined) return []
-  return [conforms ? { ...node, state: moved.state, view: moved.view } : deviate(node, moved)]
+  if (moved === undefined) return undefined
+  return conforms ? { ...node, state: moved.state, view: moved.view } : deviate(node, moved)
 }
 
 /**
@@ -75,7 +75,7 @@ const canMoveNextIndex = (search: LineSearch, node: SearchNode, j?: Value): bool
 
 /** Returns the node with nextIndex[j] raised to `N`, if unlogged requests can have raised it. */
 const advanceTo = (search: LineSearch, node: SearchNode, j: Value, N: number): SearchNode =>
-  mayHaveAdvanced(search, node, j, N) ? (moveNextIndex(search, node, j, N)[0] ?? node) : node
+  mayHaveAdvanced(search, node, j, N) ? (moveNextIndex(search, node, j, N) ?? node) : node
 
 /**
  * Returns true if a logged request may carry any part of a long backlog, the entries after index `before`. While a
@@ -127,7 +127,7 @@ const anyNextIndex = (
     to.prevLogTerm === undefined && hidesBacklog(search.line, node, to, lowest - 1)
       ? [...new Set([lowest, peerIndex(view.nextIndex, j)])]
       : everyIndex(first, lastIndex(view) + 1)
-  return all.flatMap((N) => moveNextIndex(search, node, j, N))
+  return all.flatMap((N) => moveNextIndex(search, node, j, N) ?? [])
 }
 
 /**
@@ -139,8 +139,8 @@ export const lowestNextIndex = (
   search: LineSearch,
   node: SearchNode,
   j: Value,
-): readonly SearchNode[] => {
-  if (!canMoveNextIndex(search, node, j)) return [node]
+): SearchNode | undefined => {
+  if (!canMoveNextIndex(search, node, j)) return node
   const { view } = node
   const lowest = Math.max(peerIndex(view.matchIndex, j), lastIncluded(view)) + 1
   return moveNextIndex(search, node, j, lowest, search.context.options.Pipelining)
@@ -157,12 +157,9 @@ export const beforeEntries = (
   // After a deviation has lowered nextIndex to matchIndex or below, a move could not be undone.
   if (peerIndex(node.view.nextIndex, j) <= peerIndex(node.view.matchIndex, j)) return [node]
   const before = to.prevLogIndex
-  if (before !== undefined) {
-    const there = moveNextIndex(search, node, j, before + 1)
-    // If nextIndex cannot be set to the logged prevLogIndex + 1, leave it unchanged so that the
-    // report shows the request that the specification would send.
-    return there.length === 0 ? [node] : there
-  }
+  // If nextIndex cannot be set to the logged prevLogIndex + 1, leave it unchanged so that the
+  // report shows the request that the specification would send.
+  if (before !== undefined) return [moveNextIndex(search, node, j, before + 1) ?? node]
   // No nextIndex lets Raft understate leaderCommit, as a heartbeat to a lagging follower may.
   if ((to.leaderCommit ?? Infinity) < node.view.commitIndex) return [node]
   if (node.unmatchedSends !== undefined) return anyNextIndex(search, node, j, to)
@@ -173,43 +170,29 @@ export const beforeEntries = (
 
 /**
  * Returns the nodes after an AppendEntries request from node `before`. If the request's length is
- * unknown, they keep the earlier nextIndex as a lower bound, so that all lengths share one state.
+ * unknown, they keep the earlier nextIndex as a lower bound, so that all lengths share one state. All
+ * positions share one too if the position is unknown, and a later line can move nextIndex to it again.
  */
 export const afterEntries = (
-  { context, line, hidesPipelining }: LineSearch,
-  before: SearchNode,
-  reached: readonly SearchNode[],
-): readonly SearchNode[] =>
-  hidesPipelining && line.sent !== undefined
-    ? reached.map((node) => context.assign(node, { nextIndex: before.view.nextIndex }))
-    : reached
-
-/**
- * Returns the nodes after a request whose position is unknown. If a later line can move nextIndex to their
- * values again, they keep the nextIndex of `before`, so that all positions share one state.
- */
-export const withNextIndexOf = (
   search: LineSearch,
   before: SearchNode,
   reached: readonly SearchNode[],
-): readonly SearchNode[] =>
-  mayDeviate(search)
-    ? reached.map((node) => search.context.assign(node, { nextIndex: before.view.nextIndex }))
-    : afterEntries(search, before, reached)
+  hidesPosition = false,
+): readonly SearchNode[] => {
+  const { context, line, hidesPipelining } = search
+  return (hidesPipelining && line.sent !== undefined) || (hidesPosition && mayDeviate(search))
+    ? reached.map((node) => context.assign(node, { nextIndex: before.view.nextIndex }))
+    : reached
+}
 
 /**
  * Returns the node with nextIndex[j] lowered, if allowed, so that the leader can send its snapshot.
  */
-export const beforeSnapshot = (
-  search: LineSearch,
-  node: SearchNode,
-  j: Value,
-): readonly SearchNode[] => {
-  if (!canMoveNextIndex(search, node, j)) return [node]
+export const beforeSnapshot = (search: LineSearch, node: SearchNode, j: Value): SearchNode => {
+  if (!canMoveNextIndex(search, node, j)) return node
   const covered = lastIncluded(node.view)
   const isAhead = covered > 0 && peerIndex(node.view.nextIndex, j) > covered
-  const [lowered = node] = isAhead ? moveNextIndex(search, node, j, covered) : []
-  return [lowered]
+  return isAhead ? (moveNextIndex(search, node, j, covered) ?? node) : node
 }
 
 /** Returns the node with the logged nextIndex values, as far as unlogged requests or deviations explain them. */
@@ -223,6 +206,6 @@ export const withObservedNextIndex = (
   return Object.entries(logged).reduce((node, [id, N]) => {
     const j = search.context.vocabulary.server(id)
     if (by === 'requests') return advanceTo(search, node, j, N)
-    return moveNextIndex(search, node, j, N)[0] ?? node
+    return moveNextIndex(search, node, j, N) ?? node
   }, start)
 }

@@ -86,14 +86,15 @@ export const recordPossibleSends = (search: LineSearch, reached: readonly Search
       if (isPreCandidate(node)) add(sentAt(node, 'RequestPreVote', j))
       if (isCandidate(node)) add(sentAt(node, 'RequestVote', j))
       if (!isLeader(node)) continue
-      if (options.Compaction)
-        for (const at of beforeSnapshot(search, node, j))
-          add(allChunkCounts.flatMap((n) => sentAt(at, 'InstallSnapshot', j, n)))
-      for (const at of lowestNextIndex(search, node, j))
-        for (const heartbeat of sentAt(at, 'AppendEntries', j, 0)) {
-          terms.recordSend(heartbeat)
-          sent.addPossible(heartbeat, log, mayMoveNextIndex(context))
-        }
+      if (options.Compaction) {
+        const at = beforeSnapshot(search, node, j)
+        add(allChunkCounts.flatMap((n) => sentAt(at, 'InstallSnapshot', j, n)))
+      }
+      const lowest = lowestNextIndex(search, node, j)
+      for (const heartbeat of lowest ? sentAt(lowest, 'AppendEntries', j, 0) : []) {
+        terms.recordSend(heartbeat)
+        sent.addPossible(heartbeat, log, mayMoveNextIndex(context))
+      }
     }
     if (node.view.transferTarget !== vocabulary.nil) add(sentAt(node, 'TimeoutNow'))
   }
