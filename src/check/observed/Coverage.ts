@@ -43,8 +43,6 @@ export const createCoverageTracker = (options: Options) => {
   const actionCount = (name: ActionName): number =>
     Math.max(actions.get(name) ?? 0, name === 'ServeRead' && options.ReadIndex ? servingLines : 0)
   const groups = { state, message, sent }
-  const fieldCount = ({ group, key }: (typeof allFields)[number]): number =>
-    groups[group].get(key) ?? 0
   return {
     line: (line: TraceLine, taken: readonly ActionName[]): void => {
       countKeys(state, line.state)
@@ -53,21 +51,19 @@ export const createCoverageTracker = (options: Options) => {
       for (const action of taken) actions.set(action, (actions.get(action) ?? 0) + 1)
       if (line.reads?.served?.length && !taken.includes('ServeLeaseRead')) servingLines++
     },
-    report: (): CoverageReport => ({
-      fields: Object.fromEntries(
-        allFields
-          .filter((field) => fieldCount(field) > 0)
-          .map((field) => [field.name, fieldCount(field)]),
-      ),
-      actions: Object.fromEntries(
-        ACTIONS.filter((name) => actionCount(name) > 0).map((name) => [name, actionCount(name)]),
-      ),
-      fieldsNeverObserved: allFields
-        .filter((field) => fieldCount(field) === 0)
-        .map(({ name }) => name),
-      actionsNeverTaken: ACTIONS.filter(
-        (name) => actionCount(name) === 0 && isPossible(name, options),
-      ),
-    }),
+    report: (): CoverageReport => {
+      const compared = allFields.map(
+        ({ group, key, name }) => [name, groups[group].get(key) ?? 0] as const,
+      )
+      const taken = ACTIONS.map((name) => [name, actionCount(name)] as const)
+      return {
+        fields: Object.fromEntries(compared.filter(([, count]) => count > 0)),
+        actions: Object.fromEntries(taken.filter(([, count]) => count > 0)),
+        fieldsNeverObserved: compared.filter(([, count]) => count === 0).map(([name]) => name),
+        actionsNeverTaken: ACTIONS.filter(
+          (name) => actionCount(name) === 0 && isPossible(name, options),
+        ),
+      }
+    },
   }
 }

@@ -46,6 +46,14 @@ export const termAt = (log: SequenceValue, index: number): number =>
 export const hasEntry = (log: SequenceValue, index: number, term?: number): boolean =>
   index === 0 || (index <= log.length && (term === undefined || termAt(log, index) === term))
 
+/** Returns true if the last elements of a sequence are those of `suffix`. */
+export const endsWithAll = (sequence: SequenceValue, suffix: SequenceValue): boolean => {
+  if (sequence.length < suffix.length) return false
+  for (let a = sequence, b = suffix; a !== b && b.length > 0; a = a.parent, b = b.parent)
+    if (a.last !== b.last) return false
+  return true
+}
+
 /** Returns the `count` elements of a sequence that follow position `after`. */
 export const slice = (sequence: SequenceValue, after: number, count: number): readonly Value[] => {
   const elements: Value[] = []

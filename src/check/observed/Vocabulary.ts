@@ -28,7 +28,7 @@ import { namesInTraces } from '../../mapping/Atoms.ts'
 import { orNil } from '../../mapping/Bijection.ts'
 import { kindProjection, type KindProjection } from '../../mapping/KindProjection.ts'
 import { messageDifferences } from './Observation.ts'
-import { textOf } from './Records.ts'
+import { field, textOf, withFields } from './Records.ts'
 import type { ServerView } from './ServerView.ts'
 
 export interface Vocabulary {
@@ -117,7 +117,8 @@ const isCompleteField = ({ kind }: ValueKind<unknown>, given: unknown): boolean 
   return kind !== 'configuration' || isCompleteConfiguration(given as ObservedConfiguration)
 }
 
-const kindsOf = new Map(
+/** For each message type, the fields other than type, source, dest and term. */
+export const kindsOf = new Map(
   messageTypes.map((type) => [type, Object.entries<ValueKind<unknown>>(messageFields[type])]),
 )
 
@@ -246,19 +247,14 @@ export const createVocabulary = (
       ]) as FunctionValue
     },
     withObservedFields: (message, observed) => {
-      const differing = messageDifferences(message, observed).map(({ field }) => field)
-      const given: Readonly<Record<string, unknown>> = { ...observed }
-      const values = message.domain.items.map((key, k): Value | undefined => {
-        const name = textOf(key) ?? ''
-        if (!differing.includes(name)) return message.values[k]
-        const kind = allKinds.get(name)
-        if (kind === undefined) return undefined
-        return isCompleteField(kind, given[name])
-          ? kinds.ofKind(kind).alpha(given[name])
-          : undefined
-      })
-      const isKnown = values.every((value) => value !== undefined)
-      return isKnown ? (interner.fn(message.domain, values) as FunctionValue) : undefined
+      const fields: Record<string, Value> = {}
+      for (const { field: name } of messageDifferences(message, observed)) {
+        if (field(message, name) === undefined) continue
+        const [kind, given] = [allKinds.get(name), (observed as Fields)[name]]
+        if (kind === undefined || !isCompleteField(kind, given)) return undefined
+        fields[name] = kinds.ofKind(kind).alpha(given)
+      }
+      return withFields(interner, message, fields)
     },
     withObserved,
   }

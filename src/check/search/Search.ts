@@ -16,7 +16,7 @@
  * back to trying all internal actions if that finds no match.
  */
 import { matchingPaths } from './MatchingPaths.ts'
-import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -45,6 +45,7 @@ import {
 } from './CheckContext.ts'
 import type { Strategy } from './Strategy.ts'
 import { CHANGE_ACTIONS } from '../../progress/Reconfiguration.ts'
+import { endsWithAll } from '../observed/Records.ts'
 
 export interface LineSearchResult {
   /** The end nodes of the matching paths, one per resulting state. Subsumed states are omitted. */
@@ -65,14 +66,6 @@ export interface LineSearchResult {
 }
 
 type Message = FunctionValue | undefined
-
-/** Returns true if the sequence of writes `last` is a suffix of `stored`. */
-const endsWithAll = (stored: SequenceValue, last: SequenceValue): boolean => {
-  if (stored.length < last.length) return false
-  for (let [a, b] = [stored, last]; a !== b && b.length > 0; [a, b] = [a.parent, b.parent])
-    if (a.last !== b.last) return false
-  return true
-}
 
 /**
  * Returns true if the first node can reach the state of `other` through unlogged steps, by letting

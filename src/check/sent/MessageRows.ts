@@ -13,10 +13,14 @@ import {
 } from '../../trace/Variables.ts'
 import { textOf, typeOf } from '../observed/Records.ts'
 
-/** For each message type, the fields that follow the term in a row. */
-const ownFields: ReadonlyMap<string | undefined, readonly string[]> = new Map(
-  messageTypes.map((type) => [type, Object.keys(messageFields[type])]),
+/** Returns the value for a key that the caller knows to be in the map. */
+export const mustGet = <K, V>(table: ReadonlyMap<K, V>, key: K): V => table.get(key) as V
+
+/** For each message type, the fields that follow the head of a row. */
+const rowFields: ReadonlyMap<MessageType, readonly string[]> = new Map(
+  messageTypes.map((type) => [type, ['term', ...Object.keys(messageFields[type])]]),
 )
+
 const booleans: ReadonlySet<string> = new Set(
   Object.entries(allMessageFields).flatMap(([name, { kind }]) => (kind === 'flag' ? [name] : [])),
 )
@@ -67,14 +71,11 @@ export const listOf = (row: Int32Array): number => {
 /** The flags in the keys of the lists that share a source, a destination and a message type. */
 const listFlags = [0, rejectionFlag, anyEntriesFlag, wildcardFlags]
 
-/** Returns the value for a key that the caller knows to be in the map. */
-export const mustGet = <K, V>(table: ReadonlyMap<K, V>, key: K): V => table.get(key) as V
-
 /** Returns the positions in a TLA+ record of type, source, dest, term and the type's own fields. */
 const createLayout = (message: FunctionValue): readonly number[] => {
   const names = message.domain.items.map(textOf)
-  const own = mustGet(ownFields, typeOf(message))
-  return ['type', 'source', 'dest', 'term', ...own].map((name) => names.indexOf(name))
+  const fields = mustGet(rowFields, typeOf(message))
+  return ['type', 'source', 'dest', ...fields].map((name) => names.indexOf(name))
 }
 
 /** The bounds of some messages with the same type, source and destination. */
@@ -85,13 +86,6 @@ export interface MessageRange {
   readonly low: (field: string) => number
   readonly high: (field: string) => number
 }
-
-const slots = new Map(
-  messageTypes.map((type) => [
-    type,
-    new Map(['term', ...mustGet(ownFields, type)].map((name, k) => [name, 1 + k])),
-  ]),
-)
 
 /** Returns the highest value in a slot, which is unbounded if the rows are wildcards for it. */
 const highestIn = (high: Int32Array, slot: number): number => {
@@ -107,12 +101,12 @@ const highestIn = (high: Int32Array, slot: number): number => {
  */
 export const rowFilter = (observed: ObservedMessage) => {
   const { type } = observed
-  const own = type === undefined ? [] : mustGet(ownFields, type)
+  const fields = type === undefined ? ['term'] : mustGet(rowFields, type)
   const given: Readonly<Record<string, unknown>> = {
     ...observed,
     entries: observed.entries?.length,
   }
-  const numbers = ['term', ...own].flatMap((name, k) => {
+  const numbers = fields.flatMap((name, k) => {
     const value = given[name]
     return typeof value === 'number' || typeof value === 'boolean'
       ? [[1 + k, Number(value)] as const]
@@ -130,12 +124,12 @@ export const rangeOfRows = (
 ): MessageRange => {
   const kind = kindOf(low)
   const type = messageTypes[kind % messageTypes.length] as MessageType
-  const slotByName = mustGet(slots, type)
+  const fields = mustGet(rowFields, type)
   return {
     type,
     source: textOf(servers[Math.floor(kind / messageTypes.length) % servers.length]) as string,
-    low: (name) => low[mustGet(slotByName, name)] as number,
-    high: (name) => highestIn(high, mustGet(slotByName, name)),
+    low: (name) => low[1 + fields.indexOf(name)] as number,
+    high: (name) => highestIn(high, 1 + fields.indexOf(name)),
   }
 }
 
@@ -182,12 +176,12 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
    */
   const decode = (row: Int32Array, entriesOf: (source: Value) => SequenceValue): FunctionValue => {
     const head = kindOf(row)
-    const type = messageTypes[head % messageTypes.length] as string
+    const type = messageTypes[head % messageTypes.length] as MessageType
     const route = Math.floor(head / messageTypes.length)
     const source = servers[route % servers.length] as Value
     const dest = servers[Math.floor(route / servers.length)] as Value
-    const own = mustGet(ownFields, type).map((name, k): readonly [string, Value] => {
-      const value = row[2 + k] as number
+    const fields = mustGet(rowFields, type).map((name, k): readonly [string, Value] => {
+      const value = row[1 + k] as number
       if (name === 'entries') return [name, entriesOf(source)]
       return [name, booleans.has(name) ? value === 1 : value]
     })
@@ -195,8 +189,7 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
       ['type', interner.string(type)],
       ['source', source],
       ['dest', dest],
-      ['term', row[1] as number],
-      ...own,
+      ...fields,
     ]) as FunctionValue
   }
   /**

@@ -32,7 +32,15 @@ import {
   type MessageRange,
 } from './MessageRows.ts'
 import { matchesMessage } from '../observed/Observation.ts'
-import { field, fieldOf, numberAt, slice, termAt, typeOf } from '../observed/Records.ts'
+import {
+  field,
+  fieldOf,
+  endsWithAll,
+  numberAt,
+  slice,
+  termAt,
+  typeOf,
+} from '../observed/Records.ts'
 import { createRows, type RowFilter, type Rows } from './Rows.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
@@ -117,10 +125,7 @@ const createLeaderLogs = (undo: UndoLog, interner: Interner) => {
       const before = prevLogIndexOf(message)
       const entries = fieldOf(message, 'entries') as SequenceValue
       if (log === undefined || before + entries.length > log.length) return false
-      let kept = prefix(log, before + entries.length)
-      for (let rest = entries; rest.length > 0; rest = rest.parent, kept = kept.parent)
-        if (rest.last !== kept.last) return false
-      return true
+      return endsWithAll(prefix(log, before + entries.length), entries)
     },
     /** Returns true if the sender's log has an entry at prevLogIndex with term prevLogTerm. */
     hasEntryBefore: (message: FunctionValue): boolean => {
