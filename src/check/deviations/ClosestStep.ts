@@ -14,6 +14,7 @@ import type { NumberedLine } from '../../trace/OpenTrace.ts'
 import { type LineLocation, namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
   endsWith,
+  type FieldDifference,
   LOG_FIELDS,
   observedLastIndex,
   stateDifferences,
@@ -31,7 +32,7 @@ import type { Mismatch, SearchNode } from '../search/Path.ts'
 import { receivedBy, reconstructMessage } from '../search/Received.ts'
 import { CLOSEST } from '../search/Strategy.ts'
 import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
-import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
+import { type CheckerState, startSearch, statesOf, viewsOf } from '../state/CheckerState.ts'
 import { search } from '../state/CurrentSearch.ts'
 import { deviationNamesOf, withCauseFirst } from './DeviationNames.ts'
 import { setFallbackState } from './FallbackState.ts'
@@ -73,15 +74,11 @@ const decreasesOf = (checkerState: CheckerState, line: TraceLine): readonly Reas
   const { context } = checkerState
   const actions = namesOf(line)
   if (receivedBy(line) !== undefined || actions.includes('Restart')) return []
-  const unmatched = createLineSearch(context, line, 0)
-  const [differences = []] = statesOf(checkerState, line.server)
-    .map((state) => {
-      const of = observable(context, rootNode(unmatched, state))
-      return stateDifferences(of, line.state ?? {}).filter(
-        ({ field, direction }) =>
-          GROWING_FIELDS.includes(field) && (direction === 'lower' || direction === 'shorter'),
-      )
-    })
+  const isDecrease = ({ field, direction }: FieldDifference): boolean =>
+    GROWING_FIELDS.includes(field) && (direction === 'lower' || direction === 'shorter')
+  const [differences = []] = startSearch(checkerState, line)
+    .starts.map((node) => stateDifferences(observable(context, node), line.state ?? {}))
+    .map((all) => all.filter(isDecrease))
     .toSorted((a, b) => a.length - b.length)
   return differences.length === 0 ? [] : [{ _tag: 'OtherState', actions, differences }]
 }

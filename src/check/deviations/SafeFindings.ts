@@ -7,7 +7,7 @@ import {
   type SafeDeviation,
 } from '../principles/Deviations.ts'
 import { unrequestedChangeOf } from '../principles/WaitingChanges.ts'
-import { createLineSearch, stepFrom } from '../search/CheckContext.ts'
+import { stepAfter } from '../search/CheckContext.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
 import type { CheckerState } from '../state/CheckerState.ts'
 import { compareWithClosest, divergenceAt } from './ClosestStep.ts'
@@ -39,7 +39,7 @@ export const safeFindingsOf = (
   const [node] = nodes
   const unrequested =
     node && onPath.some(appendsWithoutCause)
-      ? unrequestedChangeOf(stepFrom(createLineSearch(checkerState.context, line, 0), node))
+      ? unrequestedChangeOf(stepAfter(checkerState.context, line, node))
       : undefined
   return {
     benign: deviations.filter((name) => !isSuspicious(name)),

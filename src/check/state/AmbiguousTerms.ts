@@ -3,16 +3,14 @@
  * one of several entries, such as a command or a session registration. The checker derives the
  * leader's messages from one possible log, and switches logs if a follower receives other entries.
  */
-import { commonLength, prefix, type SequenceValue } from '../../tla/Embedding.ts'
-import type { State } from '../../tla/Tla.ts'
+import { commonLength, prefix } from '../../tla/Embedding.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { endsWith } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import { isLeader } from '../search/Moves.ts'
 import type { Mismatch, SearchNode } from '../search/Path.ts'
-import { createLineSearch, rootNode } from '../search/CheckContext.ts'
-import { type CheckerState, statesOf, viewsOf } from './CheckerState.ts'
+import { type CheckerState, setStates, startSearch, viewsOf } from './CheckerState.ts'
 
 /** Marks a leader's term as ambiguous if its possible logs conflict, and unmarks it otherwise. */
 export const updateAmbiguousTerms = (
@@ -75,25 +73,20 @@ export const mayReceiveFromOtherLog = (
  * follower received. This is sound because a leader never overwrites its entries (Figure 3).
  */
 export const narrowLeaderStates = (checkerState: CheckerState, { message }: TraceLine): void => {
-  const { context, ambiguousTerms, states } = checkerState
+  const { context, ambiguousTerms } = checkerState
   if (ambiguousTerms.size === 0 || message === undefined || !('prevLogIndex' in message)) return
   const { source, term = 0, prevLogIndex = 0, entries = [] } = message
   if (source === undefined || !ambiguousTerms.has(term)) return
   if (entries.length === 0 || !entries.every(isCompleteEntry)) return
   const end = prevLogIndex + entries.length
-  const leader = createLineSearch(context, { server: source }, 0)
-  const logWithEntries = (state: State): SequenceValue | undefined => {
-    const node = rootNode(leader, state)
-    const isSender = isLeader(node) && node.view.currentTerm === term && lastIndex(node.view) >= end
-    return isSender ? context.fullLogOf(node) : undefined
-  }
-  const before = statesOf(checkerState, source)
-  const fitting = before.filter((state) => {
-    const log = logWithEntries(state)
-    return log === undefined || endsWith(prefix(log, end), entries)
-  })
-  const logs = fitting.flatMap((state) => logWithEntries(state) ?? [])
-  if (logs.length === 0 || fitting.length === before.length) return
-  context.undo.set(states, leader.i, fitting)
-  for (const log of logs) context.sent.keepLog(leader.i, term, log)
+  const { search, starts } = startSearch(checkerState, { server: source })
+  const isSender = (node: SearchNode): boolean =>
+    isLeader(node) && node.view.currentTerm === term && lastIndex(node.view) >= end
+  const fitting = starts.filter(
+    (node) => !isSender(node) || endsWith(prefix(context.fullLogOf(node), end), entries),
+  )
+  const logs = fitting.filter(isSender).map(context.fullLogOf)
+  if (logs.length === 0 || fitting.length === starts.length) return
+  setStates(checkerState, search.i, fitting)
+  for (const log of logs) context.sent.keepLog(search.i, term, log)
 }

@@ -4,10 +4,14 @@ import { endsInterruptedStep, searchInterruptedStep } from '../search/Interrupte
 import { searchLostLines, searchPendingWrites } from '../search/LostLines.ts'
 import { type LineSearchResult, searchLine } from '../search/Search.ts'
 import { EXACT, type Strategy } from '../search/Strategy.ts'
-import { type CheckerState, mayFollowLostLines, save, statesOf } from './CheckerState.ts'
-import { textOf } from '../observed/Records.ts'
+import {
+  type CheckerState,
+  mayFollowLostLines,
+  save,
+  startSearch,
+  statesOf,
+} from './CheckerState.ts'
 import { NEXT_INDEX_MOVED } from '../principles/Deviations.ts'
-import { createLineSearch, rootNode } from '../search/CheckContext.ts'
 import { isLeader } from '../search/Moves.ts'
 import { withDeviations } from '../search/Path.ts'
 import { receivedBy } from '../search/Received.ts'
@@ -77,18 +81,15 @@ export const searchWithFreeNextIndex = (
   checkerState: CheckerState,
   line: TraceLine,
 ): LineSearchResult | undefined => {
-  const { context, limits } = checkerState
+  const { context } = checkerState
   if (context.isNextIndexFree || receivedBy(line)?.prevLogIndex !== undefined) return undefined
   const checkpoint = save(checkerState)
   context.undo.assign(context, 'isNextIndexFree', true)
-  for (const i of context.vocabulary.servers) {
-    const server = textOf(i) ?? ''
-    const sender = createLineSearch(context, { server }, limits.perLine)
-    const leaders = statesOf(checkerState, server)
-      .map((state) => rootNode(sender, state))
-      .filter(
-        (node) => isLeader(node) && context.terms.get(i, node.view.currentTerm)?.unloggedSender,
-      )
+  for (const server of context.header.servers) {
+    const { search: sender, starts } = startSearch(checkerState, { server })
+    const leaders = starts
+      .filter(isLeader)
+      .filter(({ view }) => context.terms.get(sender.i, view.currentTerm)?.unloggedSender)
     recordPossibleSends(sender, leaders)
   }
   const found = search(checkerState, line, EXACT)

@@ -12,10 +12,10 @@ import { chain, commitEachIndex } from '../search/Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { candidateMessages, handlerOf } from '../search/Received.ts'
-import { createLineSearch, observable, rootNode, type LineSearch } from '../search/CheckContext.ts'
+import { observable, type LineSearch } from '../search/CheckContext.ts'
 import { attempt, receive } from '../search/Take.ts'
 import { closure, contactVariants } from '../search/InternalActions.ts'
-import { type CheckerState, statesOf } from './CheckerState.ts'
+import { type CheckerState, startSearch } from './CheckerState.ts'
 
 /** Whether an input is enabled in all, some or none of a server's possible states. */
 export type Enabledness = 'always' | 'sometimes' | 'never'
@@ -126,12 +126,11 @@ export const enabledness = (
   proposed: ProposedInput,
   inputContext: InputContext,
 ): Enabledness => {
-  const { context, limits } = checkerState
   const input = {
     ...proposed,
     ...(proposed.message && { message: possibleFields(proposed.message) }),
   }
-  const search = createLineSearch(context, input, limits.perLine)
+  const { search, starts } = startSearch(checkerState, input)
   const [m] =
     input.message === undefined
       ? []
@@ -143,10 +142,9 @@ export const enabledness = (
       name !== 'ServeRead' &&
       fields.every((each) => inputContext.reportedState[each] === undefined),
   )
-  const nodes = statesOf(checkerState, input.server)
-    .map((state) => rootNode(search, state))
+  const nodes = starts
     .flatMap((root) => (hidesActions ? closure(search, root) : [root]))
-    .filter((node) => matchesState(observable(context, node), inputContext.reportedState))
+    .filter((node) => matchesState(observable(search.context, node), inputContext.reportedState))
   const results = new Set(nodes.map((node) => canTake(search, node, input, m, inputContext)))
   const [only] = results
   if (only === undefined) return 'never'
@@ -163,13 +161,12 @@ export const pendingInternalActions = (
   server: ServerId,
   { reportedState, automaticActions }: InputContext,
 ): readonly ActionName[] => {
-  const search = createLineSearch(checkerState.context, { server }, checkerState.limits.perLine)
-  const nodes = statesOf(checkerState, server).map((state) => rootNode(search, state))
+  const { search, starts } = startSearch(checkerState, { server })
   const take = (node: SearchNode, name: ActionName) =>
     name === 'AdvanceCommitIndex' ? commitEachIndex(search, node) : attempt(search, node, name)
   return [...automaticActions]
     .filter((name) =>
       revealingFields[name]?.some((variable) => reportedState[variable] !== undefined),
     )
-    .filter((name) => nodes.every((node) => take(node, name).length > 0))
+    .filter((name) => starts.every((node) => take(node, name).length > 0))
 }

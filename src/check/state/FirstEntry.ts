@@ -2,7 +2,7 @@
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { matchesRecord } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
-import { type CheckerState, statesOf } from './CheckerState.ts'
+import { type CheckerState, setStates, statesOf } from './CheckerState.ts'
 import type { SafeDeviation } from '../principles/Deviations.ts'
 import { appendEntry, repeatedConfiguration } from '../principles/Entries.ts'
 import { emptyStep, hasRole } from '../principles/Step.ts'
@@ -15,7 +15,7 @@ export const inferFirstEntry = (
   checkerState: CheckerState,
   { message = {} }: TraceLine,
 ): readonly SafeDeviation[] => {
-  const { context, states } = checkerState
+  const { context } = checkerState
   const { source, term, prevLogIndex, entries: [first] = [] } = message
   if (source === undefined || term === undefined || first?.configuration === undefined) return []
   const i = context.vocabulary.server(source)
@@ -35,11 +35,6 @@ export const inferFirstEntry = (
     context.sent.keepLog(i, term, context.fullLogOf(step))
     context.terms.recordState(step, true)
   }
-  if (extended.length > 0)
-    context.undo.set(
-      states,
-      i,
-      extended.map(({ state }) => state),
-    )
+  if (extended.length > 0) setStates(checkerState, i, extended)
   return extended[0]?.deviations ?? []
 }

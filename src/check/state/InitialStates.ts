@@ -10,7 +10,7 @@ import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { LineLocation, TraceHeader } from '../../trace/RaftTrace.ts'
 import { type FieldDifference, matchesState, stateDifferences } from '../observed/Observation.ts'
 import { hasEntry, withFields } from '../observed/Records.ts'
-import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerView.ts'
+import { includedTerm, lastIncluded } from '../observed/ServerView.ts'
 import { isCompleteEntry, type Vocabulary } from '../observed/Vocabulary.ts'
 import { type CheckContext, observable } from '../search/CheckContext.ts'
 import { type CheckerState, recordFullLogs, registerUnknownCommands } from './CheckerState.ts'
@@ -138,17 +138,14 @@ const initialFullLogs = ({
   const views = Array.from(states, ([i, [state = []]]) => [i, viewOf(state, i)] as const)
   const fullLogs = new Map<Value, SequenceValue>()
   const byCompactedLength = views.toSorted(([, a], [, b]) => lastIncluded(a) - lastIncluded(b))
-  const fullLogOf = (view: ServerView): SequenceValue | undefined => {
-    const index = lastIncluded(view)
-    if (index === 0) return view.log
-    const known = [...fullLogs.values()].find((log) => hasEntry(log, index, includedTerm(view)))
-    if (known !== undefined) return items(view.log).reduce(append, prefix(known, index))
-    const mayBeKnown = [...fullLogs.values()].some(({ length }) => length > 0)
-    return mayBeKnown ? undefined : withPlaceholderPrefix(view)
-  }
   for (const [server, view] of byCompactedLength) {
-    const log = fullLogOf(view)
-    if (log !== undefined) fullLogs.set(server, log)
+    const index = lastIncluded(view)
+    const others = [...fullLogs.values()]
+    const known = others.find((log) => hasEntry(log, index, includedTerm(view)))
+    if (index === 0) fullLogs.set(server, view.log)
+    else if (known) fullLogs.set(server, items(view.log).reduce(append, prefix(known, index)))
+    else if (others.every(({ length }) => length === 0))
+      fullLogs.set(server, withPlaceholderPrefix(view))
   }
   return fullLogs
 }
