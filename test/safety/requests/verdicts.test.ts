@@ -4,21 +4,21 @@ import { main } from '../../../src/cli/program.ts'
 import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
 import type { CommandResults } from '../../../src/trace/Requests.ts'
 import { memoryIo } from '../../cli/memoryIo.ts'
-import { cluster, type ScriptedCluster } from './ScriptedCluster.ts'
+import { cluster, type RunScript } from './RunScript.ts'
 
 type Header = Partial<TraceHeader>
 
 const ALL: Header = { complete: ['steps', 'received', 'changes', 'arrivals'], order: 'real-time' }
 const LOSES_TAIL: Header = { ...ALL, logMayLoseTail: true }
 
-const check = async (run: ScriptedCluster, ...flags: readonly string[]) => {
+const check = async (run: RunScript, ...flags: readonly string[]) => {
   const { io, stdout } = memoryIo({ 'run.ndjson': run.text() })
   const code = await main(['check', 'run.ndjson', ...flags], io)
   return { code, report: stdout().replaceAll(/\s+/g, ' ') }
 }
 
 /** Expects an exit code, and a report that matches a pattern. */
-const verdict = test.macro<[run: ScriptedCluster, code: number, pattern?: RegExp]>(
+const verdict = test.macro<[run: RunScript, code: number, pattern?: RegExp]>(
   async (t, run, code, pattern = /conforms/) => {
     const checked = await check(run)
     t.is(checked.code, code, checked.report)
@@ -32,12 +32,12 @@ const executed = (header: Header, response: unknown = 'ok') =>
     .append({ value: 'x=1' }, { results: { arrived: ['x=1'] } })
     .round({ applied: [{ index: 1, response, writes: { x: 1 } }] })
 
-const tell = (run: ScriptedCluster, results: CommandResults, server = 's1') =>
+const tell = (run: RunScript, results: CommandResults, server = 's1') =>
   run.add({ server, results }).round()
 
 const succeeds = (value: unknown, command = 'x=1') => ({ succeeded: [{ command, value }] })
 
-const executeAgain = (run: ScriptedCluster) =>
+const executeAgain = (run: RunScript) =>
   run.append({ value: 'x=1' }).round({ applied: [{ index: 2, response: 'ok', writes: {} }] })
 
 const HEADERS: Readonly<Record<string, Header>> = {
@@ -81,7 +81,7 @@ for (const [name, header] of Object.entries(HEADERS)) {
   )
 }
 
-const DOUBTS: Readonly<Record<string, readonly [ScriptedCluster, RegExp]>> = {
+const DOUBTS: Readonly<Record<string, readonly [RunScript, RegExp]>> = {
   'an undeclared arrival': [
     executeAgain(executed({})),
     /suspected: ExecutedAtMostOnce.*Arrivals of commands may be missing.*Next: log the arrival of every/,
@@ -253,7 +253,7 @@ test('a command that runs again without a session may be a retry, so its rule is
 })
 
 const twice = (first: unknown, second: unknown) =>
-  [first, second].reduce<ScriptedCluster>(
+  [first, second].reduce<RunScript>(
     (run, value) => tell(run, { arrived: ['x=1'], ...succeeds(value) }),
     cluster(ALL).append({ value: 'x=1' }).round(),
   )

@@ -84,6 +84,7 @@ export const UNTESTED_ROWS: readonly string[] = [
   'Starts an election',
   'Starts an election with PreVote',
   'Appends a command as leader',
+  'Appends a command of a client session',
   'Steps down because it has not heard from a majority',
   'Takes a snapshot',
   'Broadcasts a message',

@@ -21,18 +21,18 @@ const VOTE: ObservedMessage = {
   voteGranted: true,
 }
 
-export interface ScriptedCluster {
-  readonly add: (line: TraceLine) => ScriptedCluster
+export interface RunScript {
+  readonly add: (line: TraceLine) => RunScript
   /** Appends an entry on s1. By default, the step is a ClientRequest for the entry's command. */
-  readonly append: (entry: ObservedEntry, fields?: Fields) => ScriptedCluster
+  readonly append: (entry: ObservedEntry, fields?: Fields) => RunScript
   /** Replicates and commits all entries. The fields go on the lines of the commit and of the follower. */
-  readonly round: (onLeader?: Fields, onFollower?: Fields) => ScriptedCluster
+  readonly round: (onLeader?: Fields, onFollower?: Fields) => RunScript
   /** Restarts s2, which recovers all of its entries. */
-  readonly restart: () => ScriptedCluster
+  readonly restart: () => RunScript
   readonly text: () => string
 }
 
-export const cluster = (header: Partial<TraceHeader> = {}): ScriptedCluster => {
+export const cluster = (header: Partial<TraceHeader> = {}): RunScript => {
   const lines: TraceLine[] = []
   const log: ObservedEntry[] = []
   const [s1, s2] = [
@@ -54,7 +54,7 @@ export const cluster = (header: Partial<TraceHeader> = {}): ScriptedCluster => {
     role: 'Leader' as const,
     matchIndex: { s2: s1.commitIndex, s3: 0 },
   })
-  const self: ScriptedCluster = {
+  const self: RunScript = {
     add: (line) => {
       lines.push(line)
       return self
