@@ -12,7 +12,7 @@ const byCommand = (entries: readonly ObservedEntry[]) =>
     (entry.configuration ?? entry.registration) ? null : entry.value,
   )
 
-/** Returns a function that counts the entries of a server's initial log that an answer may be about. */
+/** Returns a function that counts the entries of a server's initial log that a result may be about. */
 const initialRequests = ({ header }: MonitorState, server: ServerFacts) => {
   const { log, logTail } = header.initial?.[server.id] ?? {}
   const entries = log ?? logTail?.entries ?? []
@@ -24,7 +24,7 @@ const initialRequests = ({ header }: MonitorState, server: ServerFacts) => {
     unknown + ((isFailure ? uncommitted : all).get(command)?.length ?? 0)
 }
 
-/** Returns a function that checks an answer. It returns true if the request is known to have arrived on that server. */
+/** Returns a function that checks a result. It returns true if the request is known to have arrived on that server. */
 export const createAnswerCheck = ({ monitor, agenda, arrivals }: ResultContext) => {
   const { initial = {} } = monitor.header
   const beganEarlier = Object.values(initial).some(({ currentTerm = 0 }) => currentTerm > 0)
@@ -36,7 +36,7 @@ export const createAnswerCheck = ({ monitor, agenda, arrivals }: ResultContext) 
   return (step: MonitoredStep, command: string, isFailure: boolean): boolean => {
     const { id } = step.server
     const [tally, at] = [arrivals.tallyNamed(command), locationOf(step.at)]
-    // The request may have arrived before the trace began, and its answer then says nothing about a retry.
+    // The request may have arrived before the trace began, and its result then says nothing about a retry.
     const excused = valueFor(tally.answeredEarlier, id) ?? 0
     const isInitial = excused < (earlier.get(step.server)?.(command, isFailure) ?? 0)
     if (isInitial) tally.answeredEarlier = withValue(tally.answeredEarlier, id, excused + 1)

@@ -30,9 +30,9 @@ export interface RequestTally {
   readonly hash: number
   /** The command, as a message shows it. It is known once a line has listed it in `results`. */
   shown: string | undefined
-  /** For each server on which the command has arrived, its arrivals minus its answers. */
+  /** For each server on which the command has arrived, its arrivals minus its results. */
   unanswered: ByServer<number>
-  /** For each server, its answers that may be about entries of its initial log. They are not in `answered`. */
+  /** For each server, its results that may be about entries of its initial log. They are not in `answered`. */
   answeredEarlier: ByServer<number>
   arrived: CountedEvents
   executed: CountedEvents

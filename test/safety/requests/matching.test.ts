@@ -55,7 +55,7 @@ test('each entry of an initial log allows one answer without an arrival', (t) =>
   }
 })
 
-test('an answer needs an arrival, unless the trace began in the middle of a run', (t) => {
+test('a result needs an arrival, unless the trace began in the middle of a run', (t) => {
   const lines = [UNKNOWN, arrive('a'), UNKNOWN]
   t.is(statusOf('AnsweredAtMostOnce')(lines), 'violated')
   t.is(findingAfter([], lines), undefined)

@@ -121,9 +121,9 @@ const DOUBTS: Readonly<Record<string, readonly [RunScript, RegExp]>> = {
     }),
     /suspected: SucceededCommandCommitted.*Next: log results only for commands/,
   ],
-  'an answer for another server': [
+  'a result for another server': [
     tell(tell(tell(executed(ALL), { arrived: ['x=1'] }, 's2'), succeeds('ok')), succeeds('ok')),
-    /s1 answered the command "x=1" more often than it arrived there.*Next: log each answer on/,
+    /s1 answered the command "x=1" more often than it arrived there.*Next: log each result on/,
   ],
   'the response of a skipped entry': [
     tell(
