@@ -12,11 +12,6 @@ updates:
       # The types must match the oldest supported version of Node.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
-      # @fast-check/ava accepts only fast-check 4, and c8 only monocart-coverage-reports 2.
-      - dependency-name: fast-check
-        update-types: ['version-update:semver-major']
-      - dependency-name: monocart-coverage-reports
-        update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions
     directories: [/, '/.github/actions/*', /integrations/starter/.github/workflows]

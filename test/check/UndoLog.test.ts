@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type CheckedLine, type Checker, createChecker } from '../../src/check/Checker.ts'
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
@@ -43,9 +43,9 @@ test('changes are forgotten once no mark needs them', (t) => {
 
 const operations = ['set', 'delete', 'add', 'assign', 'mark', 'rollBack', 'release'] as const
 
-test('rolling back restores the values at the mark, whichever other marks were released', (t) => {
+test('rolling back restores the values at the mark, whichever other marks were released', async (t) => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...operations), fc.nat(3)), { size: 'large' })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (drawn) => {
       const undo = createUndoLog()
       const data = { map: new Map<number, number>(), set: new Set<number>(), value: 0 }

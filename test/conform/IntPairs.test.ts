@@ -1,12 +1,12 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { makeIntPairs } from '../../src/conform/IntPairs.ts'
 
 const key = (a: number, b: number): string => `${String(a)},${String(b)}`
 
-test('IntPairs behaves like a Map as it grows', (t) => {
+test('IntPairs behaves like a Map as it grows', async (t) => {
   const natural = fc.nat({ max: 300 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(natural, natural, fc.nat({ max: 2 ** 31 - 2 })), { maxLength: 3000 }),
       (entries) => {

@@ -1,7 +1,7 @@
 /**
  * Generates arbitrary three-server cluster states. The mapping must also handle unreachable states.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { appendAll, type Entry, startAfter } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'

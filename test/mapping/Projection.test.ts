@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { serverVariables } from '../../src/mapping/Projection.ts'
 import { mappingOf } from '../../src/mapping/ReadValue.ts'
@@ -24,9 +24,9 @@ const comparable = ({ servers, network }: ClusterState) => ({
   network: network.map(canonical).toSorted(),
 })
 
-test('a cluster survives a round trip through TLA+ values', (t) => {
+test('a cluster survives a round trip through TLA+ values', async (t) => {
   const { projection } = projected()
-  fc.assert(
+  await fc.assert(
     fc.property(cluster, (c) => {
       t.deepEqual(comparable(projection.gamma(projection.alpha(c))), comparable(c))
     }),
@@ -34,9 +34,9 @@ test('a cluster survives a round trip through TLA+ values', (t) => {
   t.pass()
 })
 
-test('the TLA+ state of a cluster survives a round trip through the core representation', (t) => {
+test('the TLA+ state of a cluster survives a round trip through the core representation', async (t) => {
   const { projection } = projected()
-  fc.assert(
+  await fc.assert(
     fc.property(cluster, (c) => {
       const state = projection.alpha(c)
       t.deepEqual(
@@ -51,10 +51,10 @@ test('the TLA+ state of a cluster survives a round trip through the core represe
   t.pass()
 })
 
-test('a similar state of the server changes the result of neither direction', (t) => {
+test('a similar state of the server changes the result of neither direction', async (t) => {
   const { projection } = projected()
   const fields = Object.keys(initialServer(constantsOf(['s1']), 's1'))
-  fc.assert(
+  await fc.assert(
     fc.property(cluster, cluster, fc.subarray(fields), (one, other, changed) => {
       const values = projection.alphaServer(one.servers['s1'] as Server)
       const similar = { values, server: projection.gammaServer('s1', values) }
@@ -76,9 +76,9 @@ test('a similar state of the server changes the result of neither direction', (t
   )
 })
 
-test('a message survives a round trip through its TLA+ value', (t) => {
+test('a message survives a round trip through its TLA+ value', async (t) => {
   const { projection } = projected()
-  fc.assert(
+  await fc.assert(
     fc.property(message, (m) => {
       t.deepEqual(projection.gammaMessage(projection.alphaMessage(m)), m)
     }),

@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { checkGenerated, constrained } from '../tla/generated/Results.ts'
 import type { GeneratedResult, GeneratedCounts } from '../tla/generated/Results.ts'
 import { choices, joined, specification } from '../tla/generated/Specifications.ts'
@@ -79,7 +79,8 @@ const compareCases = async (
 const compareBatch = async (jar: string, seed: number): Promise<readonly OracleComparison[]> => {
   const cases: Case[] = []
   const failures: OracleComparison[] = []
-  for (const [k, sample] of fc.sample(choices, { seed, numRuns: BATCH_SIZE }).entries()) {
+  const samples = await fc.sample(choices, { seed, numRuns: BATCH_SIZE })
+  for (const [k, sample] of samples.entries()) {
     const subject = `specification ${String(k)} of seed ${String(seed)}`
     const result = await checkGenerated(sample)
     if (result._tag === 'Left') failures.push({ subject, agrees: false, result: result.left })

@@ -56,7 +56,7 @@ const reasonToSkip = ({ isFairViolation }: Case, tlc: Ending): string | undefine
 }
 
 const compareBatch = async (jar: string, seed: number): Promise<readonly OracleComparison[]> => {
-  const cases = generateCases(seed, BATCH_SIZE)
+  const cases = await generateCases(seed, BATCH_SIZE)
   const endings = await tlcEndings(jar, cases)
   const compared = cases.flatMap((testCase, k) => {
     const { text, kinds } = testCase

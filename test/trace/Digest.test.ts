@@ -38,9 +38,9 @@ testProp(
   },
 )
 
-test('different states have different digests', (t) => {
+test('different states have different digests', async (t) => {
   const states = [
-    ...fc.sample(json, { seed: 1, numRuns: 3000 }),
+    ...(await fc.sample(json, { seed: 1, numRuns: 3000 })),
     ...Array.from({ length: 10_000 }, (_, k) => ({ a: k % 100, b: Math.floor(k / 100) })),
   ]
   const digests = states.map((state) => digestOf(machineOf(state)))

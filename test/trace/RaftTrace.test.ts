@@ -83,8 +83,11 @@ for (const [name, codec, schema] of both) {
   )
 }
 
-test('random edits produce both valid and invalid trace lines', (t) => {
-  const edits = fc.sample(fc.tuple(accepted(TraceLine.form), edit), { numRuns: 1000, seed: 1 })
+test('random edits produce both valid and invalid trace lines', async (t) => {
+  const edits = await fc.sample(fc.tuple(accepted(TraceLine.form), edit), {
+    numRuns: 1000,
+    seed: 1,
+  })
   const rejected = edits.filter(([value, one]) => !TraceLine.is(edited(value, one))).length
   t.true(rejected > 200 && rejected < 950, `${rejected}`)
 })

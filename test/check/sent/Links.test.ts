@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createLinks } from '../../../src/check/sent/Links.ts'
 import { createUndoLog } from '../../../src/check/UndoLog.ts'
 import { createInterner, type FunctionValue } from '../../../src/tla/Embedding.ts'
@@ -47,12 +47,12 @@ test('messages from one line may arrive in any order, but messages from differen
   })
 })
 
-test('an ordered link delivers exactly the subsequences of the sent messages', (t) => {
+test('an ordered link delivers exactly the subsequences of the sent messages', async (t) => {
   const runs = fc.record({
     sent: fc.array(fc.nat(3), { maxLength: 40 }),
     tried: fc.array(fc.nat(3), { maxLength: 40 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(runs, ({ sent, tried }) => {
       const link = links()
       sent.forEach((number, k) => {

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createRows, type Rows } from '../../../src/check/sent/Rows.ts'
 import { createUndoLog } from '../../../src/check/UndoLog.ts'
 
@@ -27,9 +27,9 @@ test('a scan for a field that grows compares only a few of the rows', (t) => {
   }
 })
 
-test('a scan finds the same rows as a plain filter, even after a rollback', (t) => {
+test('a scan finds the same rows as a plain filter, even after a rollback', async (t) => {
   const steps = fc.array(fc.tuple(fc.nat(1), fc.nat(20)), { maxLength: 700, size: 'max' })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, steps, fc.nat(700), (undone, kept, from) => {
       const undo = createUndoLog()
       const rows = createRows(undo, 2, keyOf)

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createSentMessages } from '../../../src/check/sent/SentMessages.ts'
 import { createUndoLog } from '../../../src/check/UndoLog.ts'
 import { createVocabulary } from '../../../src/check/observed/Vocabulary.ts'
@@ -173,7 +173,7 @@ test('a partially logged message filters the visited messages by type, source an
   t.deepEqual(visited({ type: 'RequestVoteResponse', voteGranted: false }), [])
 })
 
-test('messages are deduplicated and take at most 64 bytes each on average', (t) => {
+test('messages are deduplicated and take at most 64 bytes each on average', async (t) => {
   const responses = fc.record({
     source: fc.constantFrom(...ids),
     dest: fc.constantFrom(...ids),
@@ -184,7 +184,7 @@ test('messages are deduplicated and take at most 64 bytes each on average', (t) 
     conflictIndex: fc.nat(5),
     readRound: fc.nat(5),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(responses, { minLength: 16, maxLength: 3000 }), (fields) => {
       const { vocabulary, sent, log } = setUp()
       const messages = fields.map((rest) =>

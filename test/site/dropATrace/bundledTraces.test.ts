@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { withButtons } from '../../../docs/site/dropATrace/Advice.ts'
 import { openedAction } from '../../../docs/site/dropATrace/StepCaption.ts'
 import { explainAction } from '../../../docs/site/worker/ActionExplanation.ts'
@@ -20,6 +20,12 @@ const FILES = readdirSync('traces', { recursive: true, encoding: 'utf8' })
 
 /** The directories below `traces/monitor/safe` and `unsafe` hold one file per server. */
 const runOf = (file: string): string => (/safe\/.*\//.test(file) ? dirname(file) : file)
+
+const SHORT_RUNS = FILES.filter((file) => runOf(file) === file && statSync(file).size < 20_000)
+const SETS = await fc.sample(fc.shuffledSubarray(SHORT_RUNS, { minLength: 2, maxLength: 5 }), {
+  seed: 1,
+  numRuns: 24,
+})
 
 const assertStepsExplainVerdict = (t: ExecutionContext, run: DisplayedRun): void => {
   const { severity, sections, marks, failing, recent, conditions } = run
@@ -98,12 +104,6 @@ interface RunJson {
   readonly deviations?: readonly { readonly kind: string; readonly accepted: boolean }[]
   readonly warnings?: readonly unknown[]
 }
-
-const SHORT_RUNS = FILES.filter((file) => runOf(file) === file && statSync(file).size < 20_000)
-const SETS = fc.sample(fc.shuffledSubarray(SHORT_RUNS, { minLength: 2, maxLength: 5 }), {
-  seed: 1,
-  numRuns: 24,
-})
 
 for (const [k, names] of sweep([...SETS.entries()], 2))
   test(`all reports of random set ${k} lead with its most serious finding`, async (t) => {

@@ -1,7 +1,7 @@
 /** Checks the built-in SelectLastInSeq against spec/tlc/SequencesExt.tla, and tests its caching. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compileSpecification } from '../../../src/tla/compile/Compile.ts'
 import { standardModules } from '../../../src/tla/names/Standard.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
@@ -57,12 +57,12 @@ test('every operator in SequencesExt.tla is built in with the same signature', (
     )
 })
 
-test('built-in SelectLastInSeq matches its TLA+ definition under random appends and truncations', (t) => {
+test('built-in SelectLastInSeq matches its TLA+ definition under random appends and truncations', async (t) => {
   const step = fc.oneof(
     { weight: 4, arbitrary: fc.constantFrom(...kinds) },
     { weight: 1, arbitrary: fc.nat(12) },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       let log: SequenceValue = interner.empty
       for (const next of steps) {

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { makeStateTable } from '../../../src/tla/explore/StateTable.ts'
 import { rowHash } from '../../../src/tla/explore/Stepper.ts'
 
@@ -16,11 +16,11 @@ test('the state table ignores duplicates and numbers states in order of discover
   t.deepEqual([table.parentOf(0), table.parentOf(1)], [-1, 0])
 })
 
-test('the state table behaves like a set of rows even when hashes collide', (t) => {
+test('the state table behaves like a set of rows even when hashes collide', async (t) => {
   const rows = fc.array(fc.tuple(fc.nat(30), fc.nat(30), fc.nat(30)), { maxLength: 3000 })
   // The second hash function has only four values, so almost every lookup has collisions.
   const hashes = [hashOf, (row: Int32Array): number => hashOf(row) & 3]
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.constantFrom(...hashes), (list, hash) => {
       const table = makeStateTable(3, 3, true)
       const seen = new Map<string, number>()

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createSmallestImage, symmetryGroup } from '../../../src/tla/explore/Symmetry.ts'
 import { makeValueIds } from '../../../src/tla/explore/ValueIds.ts'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
@@ -32,7 +32,7 @@ test('permutations of disjoint sets generate the direct product of their groups'
   t.is(symmetryGroup(values, both).size, 3 * 2)
 })
 
-test('all symmetric images of a state have the same representative, which is one of the images', (t) => {
+test('all symmetric images of a state have the same representative, which is one of the images', async (t) => {
   const group = symmetryGroup(
     values,
     values.set([permutation(abc, [b, c, a]), permutation(abc, [b, a, c])]),
@@ -50,7 +50,7 @@ test('all symmetric images of a state have the same representative, which is one
       fc.array(tie('value'), { maxLength: 3 }).map((list) => values.sequence(list)),
     ),
   }))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(value, { minLength: 1, maxLength: 3 }),
       fc.constantFrom('hashes', 'values'),

@@ -3,7 +3,7 @@
  * depend on bound or primed variables. TLC takes longer to start than to check one of them, so many
  * can be joined into one module, with the variable `turn` selecting the specification.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { helpers, makeExpressions, types, variables } from './Expressions.ts'
 import type {
   Draw,

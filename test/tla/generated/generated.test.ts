@@ -3,14 +3,14 @@
  * compares thousands of them against TLC.
  */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isFullRun, sweepSize } from '../../Sweep.ts'
 import { checkGenerated, constructs } from './Results.ts'
 import { choices } from './Specifications.ts'
 
 test('generated specifications have the same counts and verdicts with and without memoization', async (t) => {
   const occurred = new Map<string, Set<boolean>>()
-  const property = fc.asyncProperty(choices, async (drawn) => {
+  const property = fc.property(choices, async (drawn) => {
     const result = await checkGenerated(drawn)
     if (result._tag === 'Left') throw new Error(result.left)
     const { counts, isSafe, constructs } = result.right

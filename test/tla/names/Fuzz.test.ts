@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { sweepSize } from '../../Sweep.ts'
 import { loadM, load, moduleM } from '../Support.ts'
@@ -35,13 +35,13 @@ test('the fuzzing sample loads without errors before it is mutated', (t) => {
   t.true(specification.definitions.has('Rec'))
 })
 
-test('the loader does not crash when tokens are replaced, deleted or inserted', (t) => {
+test('the loader does not crash when tokens are replaced, deleted or inserted', async (t) => {
   const edit = fc.record({
     at: fc.nat(tokens.length - 1),
     remove: fc.nat(3),
     insert: fc.array(fc.constantFrom(...tokens), { maxLength: 2 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), (edits) => {
       const parts = [...tokens]
       for (const { at, remove, insert } of edits) parts.splice(at, remove, ...insert)
@@ -52,10 +52,10 @@ test('the loader does not crash when tokens are replaced, deleted or inserted', 
   t.pass()
 })
 
-test('the loader does not crash on random input', (t) => {
+test('the loader does not crash on random input', async (t) => {
   const soup = fc.array(fc.constantFrom(...tokens), { maxLength: 60 }).map((p) => p.join(' '))
   const noise = fc.string({ unit: 'binary', maxLength: 80 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(soup, noise), (text) => {
       survives(() => loadM(text, ''))
       survives(() => load({ M: text }, 'INIT Init NEXT Next'))

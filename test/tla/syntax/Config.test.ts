@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseConfig } from '../../../src/tla/syntax/Config.ts'
 import type { ModelConfig, ConfigValue } from '../../../src/tla/syntax/Config.ts'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
@@ -132,7 +132,7 @@ for (const [text, location, message] of rejected)
     t.true(messageOf(() => read(text)).includes(message))
   })
 
-test('the configuration parser throws only TlaError on random input', (t) => {
+test('the configuration parser throws only TlaError on random input', async (t) => {
   const token = fc.constantFrom(
     ...'CONSTANT CONSTANTS INIT NEXT INVARIANT SPECIFICATION A B = <- { } [ ] , 1 -2 "s" TRUE (* *) \\*'.split(
       ' ',
@@ -144,7 +144,7 @@ test('the configuration parser throws only TlaError on random input', (t) => {
     fc.array(token, { maxLength: 40 }).map((parts) => parts.join(' ')),
     fc.string({ unit: 'binary', maxLength: 60 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) => {
       try {
         read(given)

@@ -3,7 +3,7 @@
  * has TLA+ source and an independent reference implementation of its formulas, which evaluates them
  * on a lasso directly from the definitions of the temporal operators.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /**
  * An infinite behavior, listed as the values of x. After the last state it returns to index `loop`.
@@ -157,5 +157,5 @@ const cases = fc.tuple(values, steps, steps, steps).chain(([initial, ...all]) =>
 })
 
 /** Generates `numRuns` random cases. The same seed produces the same cases. */
-export const generateCases = (seed: number, numRuns: number): readonly Case[] =>
+export const generateCases = (seed: number, numRuns: number): Promise<readonly Case[]> =>
   fc.sample(fc.noBias(cases), { seed, numRuns })

@@ -24,9 +24,9 @@ const extendsToCounterexample = (testCase: Case, states: readonly number[]): boo
       .successors(states.at(-1) as number)
       .some((x) => extendsToCounterexample(testCase, [...states, x])))
 
-test('every reported lasso is a fair counterexample, and a property that holds has no short counterexample', (t) => {
+test('every reported lasso is a fair counterexample, and a property that holds has no short counterexample', async (t) => {
   const seen = new Set<string>()
-  for (const testCase of generateCases(1, sweepSize(150, 30))) {
+  for (const testCase of await generateCases(1, sweepSize(150, 30))) {
     const { outcome, states } = exploreModules({ M: testCase.text }, CONFIG)
     const { ending } = outcome
     if (ending._tag !== 'Violated') {

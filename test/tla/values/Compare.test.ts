@@ -1,6 +1,6 @@
 /** Property tests for the ordering of nested values of mixed types. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { compare, compareAny } from '../../../src/tla/values/Compare.ts'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
@@ -72,8 +72,8 @@ const { value } = fc.letrec<{ value: Value }>((tie) => {
 // a cycle such as a < b < c < a.
 const several = fc.array(value, { minLength: 3, maxLength: 8 })
 
-test('compareAny is antisymmetric and returns 0 only for identical values', (t) => {
-  fc.assert(
+test('compareAny is antisymmetric and returns 0 only for identical values', async (t) => {
+  await fc.assert(
     fc.property(value, value, (a, b) => {
       t.is(Math.sign(compareAny(a, b)) + Math.sign(compareAny(b, a)), 0)
       t.is(compareAny(a, b) === 0, a === b)
@@ -82,8 +82,8 @@ test('compareAny is antisymmetric and returns 0 only for identical values', (t) 
   )
 })
 
-test('compareAny is transitive', (t) => {
-  fc.assert(
+test('compareAny is transitive', async (t) => {
+  await fc.assert(
     fc.property(several, (list) => {
       for (const a of list)
         for (const b of list)
@@ -94,9 +94,9 @@ test('compareAny is transitive', (t) => {
   )
 })
 
-test('compareAny agrees with compare on comparable values', (t) => {
+test('compareAny agrees with compare on comparable values', async (t) => {
   let compared = 0
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (a, b) => {
       const order = attempt(a, b)
       if (order === undefined) return
@@ -108,8 +108,8 @@ test('compareAny agrees with compare on comparable values', (t) => {
   t.true(compared > 100)
 })
 
-test('compare rejects incomparable values in either argument order', (t) => {
-  fc.assert(
+test('compare rejects incomparable values in either argument order', async (t) => {
+  await fc.assert(
     fc.property(value, value, (a, b) => {
       t.is(isOrdered(a, b), isOrdered(b, a))
     }),

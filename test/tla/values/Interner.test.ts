@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
 import type { Interner } from '../../../src/tla/values/Interner.ts'
 import { compare, equal } from '../../../src/tla/values/Compare.ts'
@@ -34,16 +34,16 @@ const builders = fc.letrec<{ value: Builder }>((tie) => ({
   ),
 })).value
 
-test('interning a value twice returns the same object', (t) => {
+test('interning a value twice returns the same object', async (t) => {
   const interner = createInterner()
-  fc.assert(
+  await fc.assert(
     fc.property(builders, (build) => {
       t.is(build(interner), build(interner))
     }),
   )
 })
 
-test('replacing one value of a function gives the same object and hash as building it directly', (t) => {
+test('replacing one value of a function gives the same object and hash as building it directly', async (t) => {
   const [interner, other] = [createInterner(), createInterner()]
   const built = (of: Interner, images: readonly Builder[]): FunctionValue => {
     const domain = of.set(images.map((_, k) => of.string(`k${k}`)))
@@ -52,7 +52,7 @@ test('replacing one value of a function gives the same object and hash as buildi
       images.map((image) => image(of)),
     ) as FunctionValue
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(builders, { minLength: 1, maxLength: 6 }),
       fc.nat(),
@@ -68,8 +68,8 @@ test('replacing one value of a function gives the same object and hash as buildi
   )
 })
 
-test('equal values have the same hash in different interners', (t) => {
-  fc.assert(
+test('equal values have the same hash in different interners', async (t) => {
+  await fc.assert(
     fc.property(builders, builders, (noise, build) => {
       const [one, other] = [createInterner(), createInterner()]
       noise(one)
@@ -107,9 +107,9 @@ test('record equality ignores the order of the fields', (t) => {
   )
 })
 
-test('appending, indexing, and taking prefixes of sequences match the same operations on arrays', (t) => {
+test('appending, indexing, and taking prefixes of sequences match the same operations on arrays', async (t) => {
   const interner = createInterner()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(integers, { maxLength: 300 }), fc.nat(300), (list, cut) => {
       const sequence = list.reduce(interner.append, interner.empty)
       const length = Math.min(cut, list.length)
@@ -140,10 +140,10 @@ test('indexing a sequence of 50,000 elements takes fewer than 200 property reads
   }
 })
 
-test('sequences are ordered by length, then by the first differing element', (t) => {
+test('sequences are ordered by length, then by the first differing element', async (t) => {
   const interner = createInterner()
   const arrays = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(arrays, arrays, (a, b) => {
       const k = a.findIndex((x, i) => x !== b[i])
       const expected = a.length - b.length || (k < 0 ? 0 : (a[k] ?? 0) - (b[k] ?? 0))

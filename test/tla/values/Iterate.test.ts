@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compare } from '../../../src/tla/values/Compare.ts'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
 import { elements } from '../../../src/tla/values/Iterate.ts'
@@ -42,8 +42,8 @@ const lazySets = fc.oneof(
     .map(([left, right]): LazySet => ({ kind: 'LazySet', form: 'Difference', left, right })),
 )
 
-test('a lazy set enumerates its elements in ascending order without duplicates', (t) => {
-  fc.assert(
+test('a lazy set enumerates its elements in ascending order without duplicates', async (t) => {
+  await fc.assert(
     fc.property(lazySets, (set) => {
       const all = elements(set, by)
       for (let k = 1; k < all.length; k++) {
