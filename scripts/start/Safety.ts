@@ -69,11 +69,10 @@ const unsafeBehavior = (
 })
 
 /** Checks the safety properties in every state of one model. */
-const exploreModel = async (
-  io: Io,
-  model: string,
-  { properties, action }: SafetyModel,
-): Promise<ModelSafety> => {
+export const exploreSafetyModel = async (io: Io, model: string): Promise<ModelSafety> => {
+  const expected = SAFETY_MODELS[model]
+  if (expected === undefined) throw new Error(`${model} is not a safety model`)
+  const { properties, action } = expected
   const unusable = (reason: string, details: readonly string[] = []): ModelSafety => ({
     _tag: 'Unusable',
     model,
@@ -113,14 +112,13 @@ const exploreModel = async (
     : unusable(`never takes ${action}`)
 }
 
-/** Explores the safety models one after another, and stops at the first violation. */
-export const exploreSafetyModels = async (
-  io: Io,
-  models = Object.entries(SAFETY_MODELS),
+/** Returns the models' results in order, up to the first violation. */
+export const untilViolation = async (
+  models: readonly (() => Promise<ModelSafety>)[],
 ): Promise<readonly ModelSafety[]> => {
   const results: ModelSafety[] = []
-  for (const [name, model] of models) {
-    const result = await exploreModel(io, name, model)
+  for (const model of models) {
+    const result = await model()
     results.push(result)
     if (result._tag === 'Violated') break
   }

@@ -2,9 +2,11 @@
 import { basename } from 'node:path'
 import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
-import { replayCommitted } from '../../scripts/canonical/Replay.ts'
-import { start } from '../../scripts/start.ts'
+import { replay as replayOn } from '../../scripts/canonical/Replay.ts'
+import { runStages } from '../../scripts/start.ts'
 import { checkReplay } from '../../scripts/start/Checks.ts'
+import { inThisThread, type PlanStage } from '../../scripts/start/Stages.ts'
+import type { Io } from '../../src/cli/io/Io.ts'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 
@@ -19,9 +21,21 @@ const ioWith = (edits: Edits) => {
   return memoryIo({}, { packageRoot, listDirectory, readText: readEdited }).io
 }
 
+const PASSED = { status: 'ok', evidence: 'passed', details: [], mismatches: [] }
+
+/** Explores only the smallest safety model. The other stages pass without running, as no test here is about them. */
+const shortPlan = (io: Io): PlanStage => {
+  const safety = inThisThread(io)('safety', 'SnapshotToLearner')
+  let explored: ReturnType<typeof safety> | undefined
+  return ((name) => () =>
+    name === 'safety' ? (explored ??= safety()) : Promise.resolve(PASSED)) as PlanStage
+}
+
 const runStart = async (names: string[], edits: Edits = {}, verbose = false) => {
   let output = ''
-  const code = await start({ names, upTo: 1000, workers: 1, verbose }, ioWith(edits), (text) => {
+  const io = ioWith(edits)
+  const options = { names, upTo: 1000, workers: 1, verbose }
+  const code = await runStages(options, shortPlan(io), io, (text) => {
     output += text
   })
   const closingLines = output.trimEnd().split('\n').slice(-9)
@@ -80,7 +94,7 @@ test('a safety violation comes first, and the other failures are counted', async
 })
 
 test('a replay fails if it has a mismatch or no steps', (t) => {
-  const replay = replayCommitted()
+  const replay = { ...replayOn([]), steps: 1 }
   const mismatches = ['step 3: the terms differ']
   t.like(checkReplay(replay), { status: 'ok' })
   t.like(checkReplay({ ...replay, mismatches }), { status: 'FAILED', details: mismatches })

@@ -23,17 +23,19 @@ const isProgress = (message: unknown): message is ConformProgress =>
 
 export interface Pool {
   readonly run: RunTask
+  /** Calls a function that a module exports, in one of the threads. */
+  readonly call: (moduleUrl: string, name: string, argument: unknown) => Promise<unknown>
   readonly close: () => Promise<void>
 }
 
-/** Starts a pool of `workers` threads. The caller must close the pool. */
+/** Returns a pool that starts up to `workers` threads as it needs them. The caller must close the pool. */
 export const startPool = async (workers: number): Promise<Pool> => {
   // Import lazily, because the bundle loads this module to print help but cannot import packages.
   const { Tinypool } = await import('tinypool')
   const pool = new Tinypool({
     filename: runnableUrl('src/cli/conform/ConformWorker.ts').href,
     name: 'compareInWorker',
-    minThreads: workers,
+    minThreads: 0,
     maxThreads: workers,
   })
   return {
@@ -51,6 +53,7 @@ export const startPool = async (workers: number): Promise<Pool> => {
         port1.close()
       }
     },
+    call: (filename, name, argument) => pool.run(argument, { filename, name }),
     close: () => pool.destroy(),
   }
 }

@@ -4,7 +4,7 @@ import test from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
 import { DEFAULT_RUNS } from '../../../scripts/start.ts'
-import { checkSafety, exploreSafetyModels, SAFETY_MODELS } from '../../../scripts/start/Safety.ts'
+import { checkSafety, exploreSafetyModel } from '../../../scripts/start/Safety.ts'
 import { NOT_RUN, showSummary } from '../../../scripts/start/Summary.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { conform } from '../../../src/conform/conform.ts'
@@ -48,8 +48,7 @@ const checkModel = async (model: string, edit: Edit, report = NO_RUNS) => {
   const readEdited = async (path: string) =>
     E.map((text: string) => edit(basename(path), text))(await readText(path))
   const { io } = memoryIo({}, { packageRoot, listDirectory, readText: readEdited })
-  const models = Object.entries(SAFETY_MODELS).filter(([name]) => name === model)
-  return checkSafety(report, await exploreSafetyModels(io, models))
+  return checkSafety(report, [await exploreSafetyModel(io, model)])
 }
 
 /** For each model, mistakes that show that it is not vacuous, and the property that each violates. */
