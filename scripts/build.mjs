@@ -1,6 +1,6 @@
 /**
  * `npm run build`: installs missing packages and compiles the sources into build/. Does nothing if
- * the output is up to date.
+ * the output is up to date. `npm start` installs and builds only a part (docs/adr/0047-first-command.md).
  *
  * This script must run in a fresh clone, so it imports only Node built-ins.
  */
@@ -31,6 +31,13 @@ const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
 const RECORDS = join(root, 'build', 'inputs')
 const LOCKS = join(root, 'build', '.locks')
 const OUTPUTS = ['.js', '.js.map', '.d.ts']
+
+/**
+ * The two extents of a build. They have the same steps, and write the same JavaScript. Only `WHOLE`
+ * checks types and writes declarations.
+ */
+export const WHOLE = { project: 'tsconfig.json', needsDevPackages: true }
+export const PROGRAM = { project: 'scripts/build/tsconfig.program.json', needsDevPackages: false }
 
 /** Prints to stderr, because stdout is reserved for the task that runs after the build. */
 const log = (text) => process.stderr.write(`${text}\n`)
@@ -64,23 +71,34 @@ const packagesIn = (file) => {
  * Returns true if the installed package versions match the lockfile. Compares versions instead of
  * file timestamps, because git does not preserve modification times.
  */
-const isInstalled = (directory) => {
+const isInstalled = (directory, { needsDevPackages }) => {
   const wanted = packagesIn(join(directory, 'package-lock.json'))
   const present = packagesIn(join(directory, 'node_modules', '.package-lock.json'))
   if (present === undefined) return false
   return Object.entries(wanted).every(
-    ([path, { version, optional }]) =>
-      path === '' || optional === true || present[path]?.version === version,
+    ([path, { version, optional, dev }]) =>
+      path === '' ||
+      optional === true ||
+      (dev === true && !needsDevPackages) ||
+      present[path]?.version === version,
   )
 }
 
-/** Runs `npm ci`, using the npm that started this script or else the npm on the PATH. */
-const install = (directory) => {
+/** Returns the npm command that installs a directory's missing packages, in the versions of its lockfile. */
+const installCommand = (directory, extent) => {
+  // With NODE_ENV=production, npm would leave out the test runner.
+  const selection = extent.needsDevPackages ? '--include=dev' : '--omit=dev'
+  // `npm ci` first deletes all packages, which an `npm start` in another terminal may be about to load.
+  const isAddition = directory === '.' && isInstalled(directory, PROGRAM)
+  return isAddition ? ['install', '--no-save', selection] : ['ci', selection]
+}
+
+/** Installs packages, using the npm that started this script or else the npm on the PATH. */
+const install = (directory, extent) => {
   const npm = process.env.npm_execpath
   const cwd = join(root, directory)
-  // With NODE_ENV=production, npm would leave out the compiler and the test runner.
   // The `prepare` script would start a second build, which would wait forever for this one's lock.
-  const args = ['ci', '--include=dev', '--ignore-scripts']
+  const args = [...installCommand(directory, extent), '--ignore-scripts']
   return npm?.endsWith('.js')
     ? run('installing packages', process.execPath, [npm, ...args], { cwd })
     : run('installing packages', `npm ${args.join(' ')}`, [], { cwd, shell: true })
@@ -120,7 +138,9 @@ const inputFingerprint = () => {
     ...filesBelow(join(root, 'integrations', 'adapters', 'typescript')),
     ...filesBelow(join(root, 'integrations', 'runners', 'typescript')),
     ...modules(),
-    ...['tsconfig.json', 'package.json', 'package-lock.json'].map((name) => join(root, name)),
+    ...[WHOLE.project, PROGRAM.project, 'package.json', 'package-lock.json'].map((name) =>
+      join(root, name),
+    ),
   ]
   for (const file of inputs) {
     // In watch mode, an editor may be replacing the file at this moment.
@@ -161,14 +181,22 @@ const removeStaleOutputs = () => {
   if ([...expected].some((file) => !existing.has(file))) rmSync(COMPILER_STATE, { force: true })
 }
 
-/** Returns true if all outputs exist and were built from inputs with this fingerprint. */
-const isFresh = (stamp) =>
+const stampOf = (fingerprint, { project }) => `${fingerprint} ${project}`
+
+/** Returns true if the last build had this fingerprint and extent, and its outputs still exist. */
+const wasBuilt = (fingerprint, extent) =>
   existsSync(STAMP) &&
-  readFileSync(STAMP, 'utf8') === stamp &&
-  ['spec', 'bundle', 'inputs'].every((name) => existsSync(join(root, 'build', name))) &&
-  sources()
-    .flatMap(outputsOf)
-    .every((file) => existsSync(file))
+  readFileSync(STAMP, 'utf8') === stampOf(fingerprint, extent) &&
+  ['spec', 'bundle', 'inputs', 'src', 'scripts'].every((name) =>
+    existsSync(join(root, 'build', name)),
+  ) &&
+  (extent === PROGRAM ||
+    sources()
+      .flatMap(outputsOf)
+      .every((file) => existsSync(file)))
+
+const isFresh = (fingerprint, extent) =>
+  wasBuilt(fingerprint, extent) || wasBuilt(fingerprint, WHOLE)
 
 /**
  * Returns the inputs of an output that is built from the specification and the code in `directory`.
@@ -203,9 +231,9 @@ const generate = async (label, script, output, inputs) => {
 const COMPILER = 'node_modules/typescript-7/bin/tsc'
 
 /** Rebuilds if any input has changed. Returns false if a build step fails. */
-const build = async () => {
-  const stamp = inputFingerprint()
-  if (isFresh(stamp)) return true
+const build = async (extent) => {
+  const fingerprint = inputFingerprint()
+  if (isFresh(fingerprint, extent)) return true
   // Read the inputs first, so that an edit during the build makes the output stale.
   const specInputs = describeInputs('src/tla/syntax')
   const bundleInputs = describeInputs('src')
@@ -213,12 +241,14 @@ const build = async () => {
   // The compiler overwrites the modules even if it fails, and undoing the edit does not restore them.
   rmSync(recordOf('bundle'), { force: true })
   removeStaleOutputs()
+  // If this build compiles an edit that is then undone, an incremental build would see no change to rewrite.
+  if (extent === PROGRAM) rmSync(COMPILER_STATE, { force: true })
   const isBuilt =
-    (await run('compiling', process.execPath, [COMPILER, '-p', '.'])) &&
+    (await run('compiling', process.execPath, [COMPILER, '-p', extent.project])) &&
     (await generate('parsing the specification', 'parseSpec.js', 'spec', specInputs)) &&
     (await generate('bundling', 'bundle.js', 'bundle', bundleInputs))
   if (!isBuilt) return false
-  writeFileSync(STAMP, stamp)
+  writeFileSync(STAMP, stampOf(fingerprint, extent))
   return true
 }
 
@@ -267,31 +297,37 @@ const acquireLock = async () => {
 const NOT_GLOBALLY =
   'npm cannot build a package while it installs it globally. Run "npm pack" on the same URL or directory, and install that tarball.'
 
-const installAndBuild = async (directories) => {
+const installAndBuild = async (extent, directories) => {
   for (const directory of directories) {
-    if (isInstalled(directory)) continue
+    if (isInstalled(directory, extent)) continue
     // Given a Git URL, npm would link the global package to a clone that it then deletes, and exit with 0.
     if (process.env.npm_config_global === 'true') return reportFailure(NOT_GLOBALLY)
-    if (!(await install(directory)))
-      return reportFailure('npm ci failed. Fix the errors above and try again.')
+    if (!(await install(directory, extent)))
+      return reportFailure(
+        'The packages could not be installed. Fix the errors above and try again.',
+      )
   }
-  return (await build()) || reportFailure('The build failed. Fix the errors above and try again.')
+  return (
+    (await build(extent)) || reportFailure('The build failed. Fix the errors above and try again.')
+  )
 }
 
 /**
  * Installs packages and builds the project. Returns true on success. On failure, prints the reason
  * and returns false.
  *
+ * @param extent `WHOLE` or `PROGRAM`
  * @param directories the directories whose packages must be installed
  */
-export const makeReady = async (directories = ['.']) => {
+export const makeReady = async (extent = WHOLE, directories = ['.']) => {
   if (isNodeTooOld())
     return reportFailure(
       `Node ${process.versions.node} is too old. Install version ${MIN_NODE_MAJOR} or later.`,
     )
-  if (isFresh(inputFingerprint()) && directories.every(isInstalled)) return true
+  const hasPackages = directories.every((directory) => isInstalled(directory, extent))
+  if (hasPackages && isFresh(inputFingerprint(), extent)) return true
   const release = await acquireLock()
-  return installAndBuild(directories).finally(release)
+  return installAndBuild(extent, directories).finally(release)
 }
 
 // Node resolves links in a module's URL, but not in argv. GitHub's runner links a cached action's directory.

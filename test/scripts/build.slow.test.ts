@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import {
   appendFileSync,
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -137,6 +138,29 @@ test.serial('two first commands install once, even after an interrupted build', 
   t.deepEqual([...(output.match(/^npm .*/gm) ?? [])], ['npm ci --include=dev --ignore-scripts'])
   t.regex(output, /waiting for the build in process/)
   t.is(output.match(/^compiling \.\.\.$/gm)?.length, 2, output)
+})
+
+test.serial('npm start needs no test tools and checks no types, but a later build does', (t) => {
+  const root = copyCheckout(t)
+  for (const path of ['build', 'node_modules']) rmSync(join(root, path), { recursive: true })
+  for (const path of ['.npmrc', 'integrations/runners', 'traces/examples', 'tsconfig.json'])
+    cpSync(path, join(root, path), { recursive: true })
+  appendFileSync(join(root, 'src/raft/Raft.ts'), "export const wrong: number = 'text'\n")
+  const run = (...args: readonly string[]) => node(root, 'scripts/run.mjs', ...args)
+
+  const started = run('start', '--help')
+  t.is(started.status, 0, started.stderr)
+  t.false(existsSync(join(root, AVA)))
+  t.like(node(root, ...PROGRAM), { status: 0, stderr: '' })
+  t.like(run('start', '--help'), { status: 0, stderr: '' }, 'the second start builds nothing')
+
+  // An `npm start` that is still running would crash if its packages were deleted.
+  const marker = join(root, 'node_modules/fp-ts/marker')
+  writeFileSync(marker, '')
+  const tested = run('test')
+  t.is(tested.status, 2)
+  t.regex(tested.stderr, /^src\/raft\/Raft\.ts.*TS2322/m)
+  t.true(existsSync(join(root, AVA)) && existsSync(marker))
 })
 
 test.serial('ava runs the edited source, or says why it cannot', (t) => {
