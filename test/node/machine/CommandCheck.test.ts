@@ -3,7 +3,11 @@ import { deserialize, serialize } from 'node:v8'
 import test, { type ExecutionContext } from 'ava'
 import * as E from 'fp-ts/lib/Either.js'
 import { produce } from 'immer'
+import { checkedApply, finishTurn } from '../../../src/node/machine/CommandCheck.ts'
+import { withProtectedMachine } from '../../../src/node/machine/MachineCheck.ts'
 import { type Json, startNode } from '../../../src/node/Node.ts'
+import type { EncodedMachine } from '../../../src/raft/EncodedMachine.ts'
+import { defaultConfig, hostSettingsOf } from '../../../src/sim/Config.ts'
 import { eventually, ignoreWarning, memoryNetwork, memoryStorage, onLeader } from '../Helpers.ts'
 import { startSoleVoter, untypedMachine } from '../SoleVoter.ts'
 import {
@@ -134,6 +138,24 @@ for (const [name, last] of Object.entries<BankUpdate>({
     t.like(results[2], { left: { _tag: 'OutcomeUnknown' } })
     await t.throwsAsync(stopped, { message: /entry 1004: state.account.balance was modified/ })
   })
+
+// A server ends its turns by the clock, so only direct calls are certain to share one.
+test('a lost write is found if a later command of the same turn replaces that part', (t) => {
+  const updates = [deposit, (bank: Bank) => withBalance(bank, 7)]
+  const configured = hostSettingsOf(defaultConfig)
+  const machine: EncodedMachine = {
+    ...configured.constants.machine,
+    initial: bankOf(),
+    apply: (bank, k) => ({ state: updates[Number(k)]?.(bank as Bank) ?? bank, response: 'ok' }),
+  }
+  const constants = { ...configured.constants, machine }
+  const settings = withProtectedMachine({ ...configured, constants }, () => true)
+  const checker = { settings, machine, warn: ignoreWarning }
+  let state = settings.constants.machine.initial
+  for (const k of updates.keys())
+    state = checkedApply(checker, k + 1, 0, t.fail)(state, `${k}`).state
+  t.throws(() => finishTurn(checker), { message: /entry 1: state.account.balance was modified/ })
+})
 
 /** Proposes commands that take at least a millisecond each, so that the server pauses for I/O between them. */
 const proposeBacklog = async (t: ExecutionContext, faulty?: number) => {
