@@ -18,5 +18,7 @@ export default {
   require: ['./test/prepare.mjs'],
   watchMode: { ignoreChanges: ['**/*.ts', 'build/*/**/*', '{coverage,docs/site/build}/**'] },
   concurrency: 2,
+  // Linux counts the CPU time of child processes per process, not per thread.
+  workerThreads: false,
   timeout: '30m',
 }

@@ -6,7 +6,7 @@
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { stripVTControlCharacters } from 'node:util'
@@ -28,15 +28,24 @@ const compiled = (name: string): readonly string[] => {
   return readdirSync(path, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.test.js'))
     .map((file) => join(path, file))
+    .sort()
 }
 
 const slowTests = () => compiled('test').filter((file) => file.endsWith('.slow.test.js'))
 
-/** Returns the arguments that select each suite. The browser tests are not compiled. */
+/** Returns the files of each suite. The browser tests are not compiled. */
 const SUITES = {
   quick: () => writeBatches('quick'),
   slow: () => [...slowTests(), ...writeBatches('slow')],
-  browser: () => ['--config', 'test/browser/ava.config.mjs'],
+  browser: () => globSync('{test,private}/**/*.browser.mjs').sort(),
+}
+
+const BROWSER_OPTIONS = ['--config', 'test/browser/ava.config.mjs']
+
+/** Returns every Nth file, starting with the Kth, or undefined if `shard` is not of the form "K/N". */
+const inShard = (files: readonly string[], shard: string): readonly string[] | undefined => {
+  const [k = 0, n = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? []
+  return 1 <= k && k <= n ? files.filter((_, at) => at % n === k - 1) : undefined
 }
 
 /** Runs ava, counts its result lines, and forwards all output except that of passed tests. */
@@ -86,13 +95,22 @@ export const main = async (args: readonly string[]): Promise<number> => {
   if (values.browser && (await buildSite([])) !== 0) return 1
   const suite = SUITES[values.browser ? 'browser' : values.slow ? 'slow' : 'quick']
   const isQuickTier = suite === SUITES.quick && positionals.length === 0
-  const selection = positionals.length > 0 ? positionals.flatMap(compiled) : suite()
+  const selection = inShard(
+    positionals.length > 0 ? positionals.flatMap(compiled) : suite(),
+    values.shard,
+  )
+  if (selection === undefined)
+    return reportError(`--shard is "${values.shard}", expected K/N with 1 <= K <= N, such as 2/4`)
   // Without any file, ava would run the quick tests from source.
   if (selection.length === 0) return reportError('The selected suite has no test files')
-  const counts = await runAva([...selection, ...avaOptions], {
-    ...(values.coverage ? coverageEnvironment() : {}),
-    SWEEPS: isQuickTier ? 'sample' : 'full',
-  })
+  const isBrowserSuite = values.browser && positionals.length === 0
+  const counts = await runAva(
+    [...selection, ...(isBrowserSuite ? BROWSER_OPTIONS : []), ...avaOptions],
+    {
+      ...(values.coverage ? coverageEnvironment() : {}),
+      SWEEPS: isQuickTier ? 'sample' : 'full',
+    },
+  )
   if (values.coverage) counts[isCovered() ? 'passed' : 'failed']++
   printLine(`${counts.passed} passed, ${counts.failed} failed`)
   return counts.failed === 0 ? 0 : 1

@@ -1,9 +1,10 @@
 /**
  * A sweep repeats one check over many inputs. `npm test` runs a fixed sample of each sweep, and
- * `npm test -- --slow` runs the test files that import this module again, in full. Import it only
- * in test files, because the runner does not follow indirect imports.
+ * `npm test -- --slow` runs the test files that import this module again, in full. If a file imports
+ * only `slowTest`, its other tests are not repeated. Import this module only in test files, because
+ * the runner does not follow indirect imports.
  */
-import test, { type Implementation } from 'ava'
+import test, { type ImplementationFn } from 'ava'
 
 /** False in the quick tier. Guards assertions about the totals of a whole sweep. */
 export const isFullRun = process.env['SWEEPS'] !== 'sample'
@@ -16,8 +17,9 @@ export const sweep = <A>(inputs: Iterable<A>, sample: number): readonly A[] =>
   [...inputs].filter((_, k, all) => isFullRun || (k * sample) % all.length < sample)
 
 /** Declares a test for the slow tier only, because it is expensive and has no meaningful sample. */
-export const slowTest = (title: string, body: Implementation<[]>): void => {
-  if (isFullRun) test.serial(title, body)
+export const slowTest = (title: string, body: ImplementationFn<[]>): void => {
+  const macro = { ...test.macro(body), isSlow: true }
+  if (isFullRun) test.serial(title, macro)
 }
 
 /**

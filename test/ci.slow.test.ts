@@ -36,16 +36,39 @@ const runCi = (
   return { status, stdout, stderr, last: stdout.trimEnd().split('\n').at(-1) }
 }
 
+interface Matrix {
+  readonly stage: readonly string[]
+  readonly include: readonly { readonly stage: string; readonly shard: string }[]
+}
+
+const { matrix } = (
+  parse(readFileSync('.github/workflows/ci.yml', 'utf8')) as {
+    jobs: { stage: { strategy: { matrix: Matrix } } }
+  }
+).jobs.stage.strategy
+
 const PASSES = 'echo "5 passed, 0 failed"'
 
 test('.ci/run runs the same stages as the GitHub workflow', (t) => {
-  const workflow = parse(readFileSync('.github/workflows/ci.yml', 'utf8')) as {
-    jobs: { stage: { strategy: { matrix: { stage: string[] } } } }
-  }
   const { status, stdout, last } = runCi(t, PASSES)
   const stages = [...stdout.matchAll(/^=== (\w+)$/gm)].map(([, name]) => name)
-  t.deepEqual(stages.toSorted(), workflow.jobs.stage.strategy.matrix.stage.toSorted())
+  t.deepEqual(stages.toSorted(), [...matrix.stage, 'slow'].toSorted())
   t.deepEqual([status, last], [0, '28 passed, 0 failed'])
+})
+
+test('the workflow has a job for every shard of the slow stage', (t) => {
+  const { include } = matrix
+  t.true(include.length > 0)
+  t.deepEqual(
+    include,
+    include.map((_, k) => ({ stage: 'slow', shard: `${k + 1}/${include.length}` })),
+  )
+})
+
+test('the most expensive checks are listed by their CPU time, with the lines of a file added up', (t) => {
+  const costs = String.raw`printf '70 test/a\n90.2 test/b\n30 test/a\n' >"$TEST_COSTS"`
+  const { stdout } = runCi(t, `${costs}; ${PASSES}`, ['quick'])
+  t.regex(stdout, /most expensive checks\n +100 {2}quick: test\/a\n +90 {2}quick: test\/b\n/)
 })
 
 test('without the private directory, its stages are reported as not run', (t) => {
@@ -64,7 +87,7 @@ test('a failure in a background stage fails the run', (t) => {
 test('the output of a failed stage is repeated just before the summary', (t) => {
   const { stdout } = runCi(t, `if [ "$3" = --browser ]; then echo the cause; exit 1; fi; ${PASSES}`)
   t.deepEqual(stdout.match(/^=== \w+ failed/gm), ['=== browser failed'])
-  t.regex(stdout, /=== browser failed.*\nthe cause\n\nstage /)
+  t.regex(stdout, /=== browser failed.*\nthe cause\n\nCPU /)
 })
 
 test('a test stage fails without its closing line or with a nonzero exit code', (t) => {

@@ -8,4 +8,6 @@ if (test.meta.file.endsWith('.ts')) {
   await import('./setUpSource.ts')
 } else {
   await import('../build/test/setUp.js')
+  const { chargeTo } = await import('../build/scripts/running/Costs.js')
+  chargeTo(test.meta.file)
 }

@@ -10,16 +10,14 @@ permissions:
 
 jobs:
   stage:
-    name: ${{ matrix.stage }}
+    name: ${{ matrix.stage }} ${{ matrix.shard }}
     runs-on: ubuntu-26.04
-    # The slow stage needs about an hour of CPU time, and no other needs more than a quarter of that.
-    timeout-minutes: ${{ matrix.stage == 'slow' && 120 || 45 }}
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         stage:
           - quick
-          - slow
           - recorders
           - lint
           - conform
@@ -30,6 +28,11 @@ jobs:
           - browser
           - libraries
           - private
+        include:
+          - { stage: slow, shard: 1/4 }
+          - { stage: slow, shard: 2/4 }
+          - { stage: slow, shard: 3/4 }
+          - { stage: slow, shard: 4/4 }
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -42,6 +45,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         if: matrix.stage == 'proof'
       - run: .ci/run ${{ matrix.stage }}
+        env:
+          SHARD: ${{ matrix.shard }}
 
   # The other stages need Linux, and many quick tests need a POSIX shell.
   platform:

@@ -1,13 +1,17 @@
 /**
- * Stands in for ava while a batch loads. ava requires all tests of a thread to be declared in one
+ * Stands in for ava while a batch loads. ava requires all tests of a worker to be declared in one
  * tick, so this module collects the declarations, and `runBatch` passes them on together.
  */
 import ava, { type Implementation, type Macro } from 'ava'
 
 type TestBody = Implementation<unknown[]> | Macro<unknown[]>
 
-/** Passes a test to ava, with `prefix` before its title. */
-type DeferredTest = (prefix: string) => void
+interface DeferredTest {
+  /** True if `slowTest` of `test/Sweep.ts` has declared the test. */
+  readonly isSlow: boolean
+  /** Passes the test to ava, with `prefix` before its title. The test calls `onStart` when it starts. */
+  readonly declare: (prefix: string, onStart: () => void) => void
+}
 
 /** The tests that have been declared but not yet taken by `runBatch`. */
 export const deferredTests: DeferredTest[] = []
@@ -16,11 +20,16 @@ export const deferredTests: DeferredTest[] = []
 export const deferredHooks: (() => void)[] = []
 
 const deferTest =
-  (declare: (title: string, body: Implementation<unknown[]>, ...args: unknown[]) => void) =>
+  (declare: (title: string, body: Implementation<[]>) => void) =>
   (title: string, body: TestBody, ...args: unknown[]): void => {
-    deferredTests.push((prefix) => {
-      if (typeof body === 'function') declare(prefix + title, body, ...args)
-      else declare(prefix + (body.title?.(title, ...args) ?? title), body.exec, ...args)
+    const macro: Macro<unknown[]> = typeof body === 'function' ? { exec: body } : body
+    deferredTests.push({
+      isSlow: 'isSlow' in macro,
+      declare: (prefix, onStart) =>
+        declare(prefix + (macro.title?.(title, ...args) ?? title), (t) => {
+          onStart()
+          return macro.exec(t, ...args)
+        }),
     })
   }
 

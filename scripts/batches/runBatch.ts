@@ -1,4 +1,5 @@
 import { registerHooks, type ResolveHookSync } from 'node:module'
+import { chargeTo } from '../running/Costs.ts'
 import { deferredHooks, deferredTests } from './DeferredAva.ts'
 
 /** Resolves `import 'ava'` to `DeferredAva`. */
@@ -19,21 +20,28 @@ const titlePrefix = (batch: string, file: string): string =>
  * fails to load or declares no test.
  *
  * @param files paths relative to `root`
+ * @param onlySlow those of the files whose other tests the quick tier runs in full
  */
 export const runBatch = async (
   root: URL,
   batch: string,
   files: readonly string[],
+  onlySlow: readonly string[],
 ): Promise<void> => {
   registerHooks({ resolve: redirectAva })
   const loaded = []
   for (const file of files) {
-    await import(new URL(file, root).href)
-    if (deferredTests.length === 0) throw new Error(`${file} declares no test`)
-    loaded.push({ prefix: titlePrefix(batch, file), tests: deferredTests.splice(0) })
+    const { href } = new URL(file, root)
+    const charge = (): void => chargeTo(href)
+    charge()
+    await import(href)
+    const tests = deferredTests.splice(0).filter(({ isSlow }) => isSlow || !onlySlow.includes(file))
+    if (tests.length === 0) throw new Error(`${file} declares no test`)
+    loaded.push({ prefix: titlePrefix(batch, file), charge, tests })
   }
   // A later declaration would never run, so make it throw.
   Object.freeze(deferredTests)
   for (const declare of Object.freeze(deferredHooks)) declare()
-  for (const { prefix, tests } of loaded) for (const declare of tests) declare(prefix)
+  for (const { prefix, charge, tests } of loaded)
+    for (const { declare } of tests) declare(prefix, charge)
 }

@@ -8,6 +8,7 @@ With NIGHTLY=1, the longest tests take the nightly workflow's additional inputs.
 
   --slow               Run the slow tests, and every sweep in full
   --browser            Build the site and test it in Chromium
+  --shard K/N          Run only the Kth of N parts of the selected tests
   --coverage           Also check coverage
   -m, --match PATTERN  Run only the tests whose titles match, such as '*vote*'
   -w, --watch          Build and run again whenever a source file changes
@@ -20,6 +21,7 @@ ava's other options, such as --fail-fast, also work. "npx ava --help" lists them
 const OWN_OPTIONS = {
   slow: { type: 'boolean', default: false },
   browser: { type: 'boolean', default: false },
+  shard: { type: 'string', default: '1/1' },
   coverage: { type: 'boolean', default: false },
   help: { type: 'boolean', short: 'h', default: false },
 } as const

@@ -90,7 +90,7 @@ test('a skipped test is a failure', (t) => {
   t.is(runIn(t, { 'build/test/a.test.js': skipped }, []).last, '1 passed, 1 failed')
 })
 
-test('the files of a directory share a thread, and keep their own titles', (t) => {
+test('the files of a directory share a process, and keep their own titles', (t) => {
   const counts = (expected: number) => `${IMPORT}
     await new Promise((done) => setTimeout(done))
     const macro = test.macro({ exec: (t, n) => t.is(++globalThis.count, n), title: (s) => s + '!' })
@@ -107,7 +107,7 @@ test('the files of a directory share a thread, and keep their own titles', (t) =
   t.regex(out, /in › deep › d › counts!/)
 })
 
-test('a file without tests and a nested test are failures in a shared thread too', (t) => {
+test('a file without tests and a nested test are failures in a shared process too', (t) => {
   const { out, last } = runIn(
     t,
     {
@@ -166,4 +166,28 @@ test('a sweep is sampled in the quick tier, and runs in full with --slow or by n
   t.is(runIn(t, files, []).last, '3 passed, 0 failed')
   t.is(runIn(t, files, ['--slow']).last, '2 passed, 4 failed')
   t.is(runIn(t, files, ['test/in/b.test.ts']).last, '2 passed, 4 failed')
+})
+
+test('a test that is the same in both tiers is not repeated beside a slow one', (t) => {
+  const files = {
+    'build/test/Sweep.js': `export * from '${runnableUrl('test/Sweep.ts').href}'`,
+    'build/test/in/a.test.js': `${GOOD}
+      import { slowTest } from '../Sweep.js'
+      slowTest('is slow', t => t.fail())`,
+  }
+  t.is(runIn(t, files, []).last, '1 passed, 0 failed')
+  t.is(runIn(t, files, ['--slow']).last, '0 passed, 1 failed')
+  t.is(runIn(t, files, ['test/in/a.test.ts']).last, '1 passed, 1 failed')
+})
+
+test('each file is in exactly one shard', (t) => {
+  const files = {
+    'build/test/a.slow.test.js': GOOD,
+    'build/test/b.slow.test.js': `${IMPORT}test('fails', t => t.fail())`,
+    'build/test/c.slow.test.js': GOOD,
+  }
+  t.is(runIn(t, files, ['--slow', '--shard', '1/2']).last, '2 passed, 0 failed')
+  t.is(runIn(t, files, ['--slow', '--shard', '2/2']).last, '0 passed, 1 failed')
+  for (const shard of ['0/2', '3/2', '1'])
+    t.is(runIn(t, files, ['--slow', '--shard', shard]).status, 2)
 })
