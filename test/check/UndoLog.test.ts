@@ -7,7 +7,7 @@ import { showView } from '../../src/check/reasons/Divergence.ts'
 import { defaultLimits } from '../../src/check/state/CheckerState.ts'
 import { createUndoLog, type UndoMark } from '../../src/check/UndoLog.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { isFullRun, sweepSize } from '../Sweep.ts'
+import { isFullRun, nightlyOr, sweepSize } from '../Sweep.ts'
 import { membershipRun } from './PartialRuns.ts'
 import {
   checkLines,
@@ -116,7 +116,7 @@ for (const [name, traceOf, log] of [
   test(`a restored checker equals one that never saw the undone lines, on ${name}`, async (t) => {
     const specification = await raftSpecification()
     let undoneDeviations = 0
-    for (let seed = 0; seed < sweepSize(12, 1); seed++) {
+    for (let seed = 0; seed < sweepSize(nightlyOr(12, 4), 1); seed++) {
       const trace = traceOf(seed)
       const { header } = trace
       const at = 3 * seed

@@ -14,6 +14,7 @@ import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { TraceHeader } from '../../src/trace/RaftTrace.ts'
 import { coreAdapter } from '../fuzz/coreAdapter.ts'
 import { runOn, specFor } from '../fuzz/Runs.ts'
+import { slowTest } from '../Sweep.ts'
 import { checkedRunOf, validTrace } from './TestTraces.ts'
 
 /** Runs another checker of the same cluster, with enough garbage that it collects. */
@@ -84,7 +85,7 @@ test.serial('the values of a finished run are freed', async (t) => {
   t.false(entryInLog() === entry)
 })
 
-test.serial('concurrent calls of checkTrace pass correct traces', async (t) => {
+slowTest('concurrent calls of checkTrace pass correct traces', async (t) => {
   const traces = [1, 2, 3].map((seed) => simulated(seed, 4000))
   const results = await Promise.all(
     traces.map(({ header, lines }) => checkTrace(textOf([header, ...lines]))),

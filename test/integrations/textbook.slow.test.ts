@@ -3,10 +3,12 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { run, withTemporaryDirectory } from '../../scripts/running/Process.ts'
+import { nightlyOr } from '../Sweep.ts'
 
 const SKELETON = 'integrations/adapters/typescript'
 const TSC_FLAGS =
   '--ignoreConfig --strict --skipLibCheck --target es2025 --module nodenext --types node'
+const RUNS = String(nightlyOr(10, 3))
 const TEXTBOOK = readFileSync('test/integrations/textbook/createServer.ts.in', 'utf8')
 
 /** Compiles the skeleton with `code` in place of its createServer. Returns the path of the program. */
@@ -36,7 +38,7 @@ const fuzz = (t: ExecutionContext, code: string, ...flags: readonly string[]) =>
   })
 
 test.serial('a Raft with pre-votes that reports its variables as they are passes', async (t) => {
-  const { status, output } = await fuzz(t, TEXTBOOK, '--runs', '10', '--verbose')
+  const { status, output } = await fuzz(t, TEXTBOOK, '--runs', RUNS, '--verbose')
   t.is(status, 0, output)
   t.regex(output, /options +PreVote/)
 })
@@ -44,7 +46,7 @@ test.serial('a Raft with pre-votes that reports its variables as they are passes
 test.serial('so does one that never trusts a leader, with the same list of actions', async (t) => {
   const code = TEXTBOOK.replace(' && !hearsFromLeader', '')
   t.not(code, TEXTBOOK)
-  const { status, output } = await fuzz(t, code, '--runs', '10')
+  const { status, output } = await fuzz(t, code, '--runs', RUNS)
   t.is(status, 0, output)
 })
 

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { SAFETY_RULE_NAMES } from '../../src/safety/Rules.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { slowTest, sweep, sweepSize } from '../Sweep.ts'
+import { nightlyOr, slowTest, sweep, sweepSize } from '../Sweep.ts'
 import { CLIENT_RULES } from './adversary/Clients.ts'
 import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/Faults.ts'
 import { BUGS } from './adversary/Switches.ts'
@@ -12,7 +12,7 @@ const seeds = (count: number): readonly number[] => Array.from({ length: count }
 
 test('correct runs break no rule and cause no violation, whether full or thinned', (t) => {
   t.deepEqual(
-    seeds(sweepSize(100, 6)).flatMap((seed) => alarmsOf(seed, 5)),
+    seeds(sweepSize(nightlyOr(100, 25), 6)).flatMap((seed) => alarmsOf(seed, 5)),
     [],
   )
 })

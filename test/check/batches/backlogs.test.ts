@@ -6,6 +6,7 @@ import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
 import { checkText } from '../../cli/check/RunCheck.ts'
+import { slowTest } from '../../Sweep.ts'
 import {
   accept,
   addCommands,
@@ -105,7 +106,7 @@ test('on an ordered network, a request with an unknown part of a backlog can be 
   t.is(await codeWith({ network: 'ordered' }), 1)
 })
 
-test('a line may list more writes than --per-line, but no more than are pending', async (t) => {
+slowTest('a line may list more writes than --per-line, but no more than are pending', async (t) => {
   const options = ['AsynchronousStorage'] as const
   const codeOf = async (listed: number, ...flags: string[]) => {
     const cluster = withLeader(options)

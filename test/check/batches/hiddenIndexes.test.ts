@@ -2,6 +2,7 @@
 import test from 'ava'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { checkText } from '../../cli/check/RunCheck.ts'
+import { sweep } from '../../Sweep.ts'
 import {
   addCommands,
   createScriptedCluster,
@@ -48,7 +49,7 @@ test('a whole log shows a snapshot in the middle of a batch', async (t) => {
     checkAfterBatch('Compaction', size, [
       { state: { commitIndex, lastLogIndex: size, log: Array(size / 2).fill({ term: 1 }) } },
     ])
-  for (const size of [40, 1200]) {
+  for (const size of sweep([40, 1200], 1)) {
     t.like(await checkLog(size, size), { code: 0 })
     t.like(await checkLog(size, size / 2 - 1), { code: 1 })
   }

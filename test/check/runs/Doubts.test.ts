@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkedRunToJson } from '../../../src/report/Check.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
+import { slowTest } from '../../Sweep.ts'
 import { checkedRunOf } from '../TestTraces.ts'
 import { readLines } from './Removals.ts'
 
@@ -113,7 +114,7 @@ test('a bug in a file with late lines is blamed instead of the late lines', asyn
   )
 })
 
-test('a grouped file has the same safety result with and without the search', async (t) => {
+slowTest('a grouped file has the same safety result with and without the search', async (t) => {
   for (const name of ['grouped-half-quorum', 'grouped-late-responses'])
     for (const safetyOnly of [false, true])
       t.is((await checkTrace(caseNamed(name), { safetyOnly })).safety, 'no violation found', name)

@@ -7,7 +7,7 @@ import { defaultConfig, type SimulationConfig } from '../../../src/sim/Config.ts
 import { headerOf, simulate } from '../../../src/sim/Simulation.ts'
 import { isSend, namesOf, type TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { kindOf } from '../../../src/mapping/Correspondence.ts'
-import { sweep, sweepSize } from '../../Sweep.ts'
+import { nightlyOr, slowTest, sweep, sweepSize } from '../../Sweep.ts'
 import { ANNOUNCED, append, replicate } from '../principles/TraceLines.ts'
 import { type HeaderAndLines, without } from '../runs/Removals.ts'
 import { checkedRunOf, failuresOf } from '../TestTraces.ts'
@@ -24,12 +24,20 @@ const WORKLOADS: Readonly<Record<string, Partial<SimulationConfig>>> = {
   leases: { options: optionsNamed([...ROUNDS, 'LeaseRead', 'PreVote', 'CheckQuorum']), reads: 50 },
 }
 
-const simulated = (workload: Partial<SimulationConfig>): HeaderAndLines => {
-  const steps = sweepSize(2000, 600)
+const simulateWith = (workload: Partial<SimulationConfig>): HeaderAndLines => {
+  const steps = sweepSize(nightlyOr(2000, 800), 600)
   const config = { ...defaultConfig, servers: 3, voters: 3, crash: 0, steps, ...workload }
   const complete = ['changes', 'steps', 'received'] as const
   const header = { ...headerOf(config, { name: 'reads' }), complete, order: 'real-time' } as const
   return [header, ...Array.from(simulate(config), ({ line }) => line)]
+}
+
+const simulations = new Map<Partial<SimulationConfig>, HeaderAndLines>()
+
+const simulated = (workload: Partial<SimulationConfig>): HeaderAndLines => {
+  const run = simulations.get(workload) ?? simulateWith(workload)
+  simulations.set(workload, run)
+  return run
 }
 
 type Rewrite = (line: TraceLine) => readonly TraceLine[]
@@ -93,7 +101,7 @@ const CASES = Object.entries(WORKLOADS).flatMap(([workload, config]) =>
   ),
 )
 
-for (const { workload, config, style, rewrite, fields } of sweep(CASES, 7))
+for (const { workload, config, style, rewrite, fields } of sweep(CASES, 3))
   test(`a long run with ${workload} passes if reads are logged ${style} and [${fields.join()}]`, async (t) => {
     const [header, ...lines] = simulated(config)
     const run = await checkedRunOf([header, ...lines.flatMap(rewrite).map(keeping(fields))], LIMITS)
@@ -155,13 +163,20 @@ test('a trace may omit readRound until it has begun many rounds', async (t) => {
   t.deepEqual(failuresOf(await checkedRunOf(trace)), [])
 })
 
+const echoing = (readRound: number) =>
+  heartbeat().map((line) => ({
+    ...line,
+    sent: line.sent?.map((m) => (m.source === 's2' ? { ...m, readRound } : m)),
+  }))
+
 test('a trace may give readRound only in its responses', async (t) => {
-  const echoing = (readRound: number) =>
-    heartbeat().map((line) => ({
-      ...line,
-      sent: line.sent?.map((m) => (m.source === 's2' ? { ...m, readRound } : m)),
-    }))
   const trace = [HEADER, ...ANNOUNCED, ...echoing(0), ...ids(12).map(begin), ...echoing(7)]
+  t.deepEqual(failuresOf(await checkedRunOf(trace)), [])
+})
+
+test('lines that show neither reads nor sends may each begin a round', async (t) => {
+  const silent = Array.from({ length: 30 }, () => ({ server: 's1', state: LEADING }))
+  const trace = [HEADER, ...ANNOUNCED, ...echoing(0), ...silent, ...echoing(20)]
   t.deepEqual(failuresOf(await checkedRunOf(trace)), [])
 })
 
@@ -171,7 +186,7 @@ test('the entry of a read that goes through the log may first show in a request'
   t.deepEqual(failuresOf(await checkedRunOf(trace)), [])
 })
 
-test('an unconfirmed read after 1,000 good ones is reported', async (t) => {
+slowTest('an unconfirmed read after 1,000 good ones is reported', async (t) => {
   const good = ids(1000).flatMap((id) => [begin(id), ...heartbeat(), serve(id)])
   const trace = [HEADER, ...ANNOUNCED, ...good, begin('last'), serve('last')]
   t.deepEqual(failuresOf(await checkedRunOf(trace, LIMITS)), [

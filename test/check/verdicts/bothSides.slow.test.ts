@@ -18,7 +18,7 @@ const OPTIONS = [{}, { PreVote: true }, { Compaction: true }, { SingleServerChan
 
 test.serial('no sparse run of the correct core fails, even with late lines', async (t) => {
   const failed: string[] = []
-  for (let seed = 1; seed <= nightlyOr(100, 12); seed++) {
+  for (let seed = 1; seed <= nightlyOr(100, 4); seed++) {
     const config = configOf(seed, { options: OPTIONS[seed % OPTIONS.length] ?? {} })
     const header = completeHeaderOf(config, { name: 'core' })
     const run = { name: `seed ${seed}`, header, steps: [...stepsOf(config, {})].slice(0, 60) }

@@ -78,17 +78,20 @@ slowTest('a seed determines the runs, and a larger budget only adds runs', async
   t.not(await requestsOf(...searchOnly(1), '--seed', '2'), one)
 })
 
-test('a verbose pass says what was reached, what was not, and what the adapter could add', async (t) => {
-  const { code, stdout } = await fuzzOn(basic(), ['--runs', '2', '--verbose'])
-  t.is(code, 0, stdout)
-  t.regex(stdout, /^the core 1: no bug found\nReached:\n {2}gallery +\d+ of \d+ tests ran\n/)
-  t.regex(stdout, /\n {2}search +2 runs/)
-  t.regex(stdout, /\n {2}recovery +2 of 2 runs ended with a commit on every member\n/)
-  t.regex(
-    stdout,
-    /\nNot reached:\n[^]*\n {2}situations [^]*stale-snapshot[^]*Compaction[^]*report "digest"/,
-  )
-})
+slowTest(
+  'a verbose pass says what was reached, what was not, and what the adapter could add',
+  async (t) => {
+    const { code, stdout } = await fuzzOn(basic(), ['--runs', '2', '--verbose'])
+    t.is(code, 0, stdout)
+    t.regex(stdout, /^the core 1: no bug found\nReached:\n {2}gallery +\d+ of \d+ tests ran\n/)
+    t.regex(stdout, /\n {2}search +2 runs/)
+    t.regex(stdout, /\n {2}recovery +2 of 2 runs ended with a commit on every member\n/)
+    t.regex(
+      stdout,
+      /\nNot reached:\n[^]*\n {2}situations [^]*stale-snapshot[^]*Compaction[^]*report "digest"/,
+    )
+  },
+)
 
 test('a replay lists the situations that it did not reach only with --verbose', async (t) => {
   const files = traceOf({ servers: ['s1'] }, { server: 's1', action: 'Timeout' })
@@ -204,7 +207,7 @@ const findings: readonly (readonly [title: string, adapter: () => Responder, rep
   ],
 ]
 
-for (const [title, adapter, report] of sweep(findings, 3))
+for (const [title, adapter, report] of sweep(findings, 1))
   test(`the search reports ${title}, and the saved run fails again`, async (t) => {
     const { code, stdout, files } = await fuzzOn(adapter(), firstIn(30))
     t.is(code, 1)

@@ -2,6 +2,7 @@
 import test from 'ava'
 import { type ServiceMistake, servingClients } from '../../../scripts/mutants/ClientService.ts'
 import { main } from '../../../src/cli/program.ts'
+import { slowTest } from '../../Sweep.ts'
 import { specIo } from '../specIo.ts'
 import {
   basic,
@@ -168,13 +169,16 @@ test('a malformed Forward message or an arrival is a protocol error', async (t) 
   }
 })
 
-test('the search passes a correct service, and finds a follower that acknowledges a command', async (t) => {
-  t.like(await fuzzOn(service(), searchOnly(3)), { code: 0 })
-  const { stdout } = await fuzzOn(service('FollowerAcknowledgesCommand'), [
-    ...searchOnly(20),
-    '--fail-fast',
-    '--json',
-  ])
-  const { findings } = JSON.parse(stdout) as FuzzOutput
-  t.like(findings, [{ name: 'SucceededCommandCommitted' }])
-})
+slowTest(
+  'the search passes a correct service, and finds a follower that acknowledges a command',
+  async (t) => {
+    t.like(await fuzzOn(service(), searchOnly(3)), { code: 0 })
+    const { stdout } = await fuzzOn(service('FollowerAcknowledgesCommand'), [
+      ...searchOnly(20),
+      '--fail-fast',
+      '--json',
+    ])
+    const { findings } = JSON.parse(stdout) as FuzzOutput
+    t.like(findings, [{ name: 'SucceededCommandCommitted' }])
+  },
+)

@@ -6,6 +6,7 @@ import { MAX_COMMAND_LENGTH } from '../../../src/fuzz/CommandPadding.ts'
 import type { Entry } from '../../../src/raft/Log.ts'
 import { AppendEntries } from '../../../src/raft/LogReplication.ts'
 import type { AdapterEvent } from '../../fuzz/coreAdapter.ts'
+import { slowTest } from '../../Sweep.ts'
 import { basic, firstIn, fuzzOn, type Responder, savedRun, searchOnly } from './fuzzOn.ts'
 
 const commandIn = (line: string): string | undefined =>
@@ -47,7 +48,7 @@ test('a batch that skips a large entry is found, and only that entry stays large
   t.like(await fuzzOn(skippingLargeEntries(), ['run.ndjson'], savedRun(files)), { code: 1 })
 })
 
-test('a finding that does not depend on the length of a command has no padding', async (t) => {
+slowTest('a finding that does not depend on the length of a command has no padding', async (t) => {
   const core = basic()
   let isPadded = false
   const crashing: Responder = (line) => {

@@ -9,6 +9,7 @@ import type { OptionName } from '../../../src/raft/Constants.ts'
 import { BecomeLeader } from '../../../src/raft/LeaderElection.ts'
 import type { Rule } from '../../../src/raft/Rule.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
+import { slowTest } from '../../Sweep.ts'
 import { basic, firstIn, fuzzOn, type Responder, searchOnly, traceOf } from './fuzzOn.ts'
 
 /** The advice with which a summary names each common cause of a failed first run. */
@@ -112,13 +113,13 @@ for (const [name, cause, run] of CASES)
     t.notRegex(summaryOf(stdout), /--accept/)
   })
 
-test('a bug in every cluster is not blamed on the size that it shrinks to', async (t) => {
+slowTest('a bug in every cluster is not blamed on the size that it shrinks to', async (t) => {
   const { stdout } = await fuzzOn(basic({ rules: { AdvanceCommitIndex: () => none } }), firstIn(1))
   t.regex(stdout, /The cluster has 1 server/)
   t.deepEqual(causesIn(stdout), [])
 })
 
-test('a cluster of one is also named if the Raft has membership changes', async (t) => {
+slowTest('a cluster of one is also named if the Raft has membership changes', async (t) => {
   const waits: Rules = {
     AdvanceCommitIndex: (constants, s, args) =>
       configurationUpTo(s, s.log.length).voters.length === 1

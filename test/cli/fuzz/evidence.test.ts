@@ -12,6 +12,7 @@ import type { OptionName } from '../../../src/raft/Constants.ts'
 import { without } from '../../check/runs/Removals.ts'
 import type { CoreAdapterOptions } from '../../fuzz/coreAdapter.ts'
 import { heartbeatLease } from '../../fuzz/heartbeatLease.ts'
+import { slowTest, sweep } from '../../Sweep.ts'
 import { basic, fuzzOn, type FuzzOutput, type Responder, searchOnly } from './fuzzOn.ts'
 
 /** Hides the variables that would show the fault to the checker, which then fails the run by itself. */
@@ -115,12 +116,12 @@ const IDLE_RAFTS: readonly (readonly [string, () => Responder, readonly string[]
   ],
 ]
 
-for (const [fault, create, flags, service] of IDLE_RAFTS)
+for (const [fault, create, flags, service] of sweep(IDLE_RAFTS, 1))
   test(`a Raft that ${fault} is inconclusive`, async (t) => {
     t.regex(await verdictOf(create(), flags), new RegExp(`^no ${service} was seen to work; \\w`))
   })
 
-test('a correct Raft passes, whether it shows a read in "reads" or in readIndex', async (t) => {
+slowTest('a correct Raft passes, whether it shows a read in "reads" or in readIndex', async (t) => {
   const options = ['ReadIndex', 'LeadershipTransfer'] as const
   for (const config of [{ show, reportsReads: true } as const, {}])
     for (const flags of [SEARCH, [...READS, ...TRANSFER]])

@@ -8,7 +8,7 @@ import { FIXED_CORES } from '../../fuzz/FixedCores.ts'
 import { nightlyOr } from '../../Sweep.ts'
 import { fuzzOn } from './fuzzOn.ts'
 
-const RUNS = nightlyOr(100, 15)
+const RUNS = nightlyOr(100, 4)
 const SEEDS = nightlyOr(5, 1)
 
 test('the fixed sets have every allowed pair of options', (t) => {

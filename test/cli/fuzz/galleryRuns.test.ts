@@ -8,6 +8,7 @@ import { runGallery } from '../../../src/fuzz/gallery/GalleryRun.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { HandleInstallSnapshotResponse } from '../../../src/raft/Compaction.ts'
 import { inMemoryAdapter } from '../../fuzz/coreAdapter.ts'
+import { slowTest } from '../../Sweep.ts'
 import { basic, fuzzOn, type Responder, savedRun, traceOf } from './fuzzOn.ts'
 
 /** Runs a single gallery test, by replaying a trace that names it. */
@@ -26,7 +27,7 @@ const withReady =
   (line) =>
     core(line).replace('"ready":true', `$&,${field}`)
 
-test('a violation in a test that passes is a finding that names the test', async (t) => {
+slowTest('a violation in a test that passes is a finding that names the test', async (t) => {
   const creditsCurrentSnapshot: Rules = {
     HandleInstallSnapshotResponse: (constants, s, { m }) =>
       HandleInstallSnapshotResponse(constants, s, {

@@ -74,12 +74,15 @@ slowTest('the findings of a Raft with several bugs are the same as with one job'
   t.true((await compareWithOneJob(t, severalBugs, PHASES)).findings.length >= 3)
 })
 
-test('short work without a search stays in one process, with one adapter per job', async (t) => {
-  const traces = goldenTraces(/^elections/)
-  const { stdout } = await fuzzOn(basic(), Object.keys(traces), traces)
-  const shared = await fuzzInJobs(3, () => basic(), Object.keys(traces), traces)
-  t.like(shared, { stdout, adapters: 3, requests: { length: 1 } })
-})
+slowTest(
+  'short work without a search stays in one process, with one adapter per job',
+  async (t) => {
+    const traces = goldenTraces(/^elections/)
+    const { stdout } = await fuzzOn(basic(), Object.keys(traces), traces)
+    const shared = await fuzzInJobs(3, () => basic(), Object.keys(traces), traces)
+    t.like(shared, { stdout, adapters: 3, requests: { length: 1 } })
+  },
+)
 
 slowTest('a bug that every job meets is shrunk and reported once', async (t) => {
   const adapter = () => panicsOn(/"Restart"/)
@@ -93,14 +96,17 @@ test('with --stage, which implies --fail-fast, the finding is the same as with o
   t.is((await compareWithOneJob(t, adapter, ['--stage', 'elections'])).findings.length, 1)
 })
 
-test('a replay is the same as with one job, and continues past the earlier findings', async (t) => {
-  const traces = goldenTraces(/^elections/)
-  t.like(await compareWithOneJob(t, basic, [], traces), { verdict: 'passed' })
-  t.true((await compareWithOneJob(t, severalBugs, [], traces)).findings.length > 1)
-  const lateBug = () => withBugs('TermForgottenAtRestart', 'VoteOfAnEarlierTermCounts')
-  const later = goldenTraces(/^elections.(?!even-cluster)/)
-  t.is((await compareWithOneJob(t, lateBug, ['--fail-fast'], later)).findings.length, 1)
-})
+slowTest(
+  'a replay is the same as with one job, and continues past the earlier findings',
+  async (t) => {
+    const traces = goldenTraces(/^elections/)
+    t.like(await compareWithOneJob(t, basic, [], traces), { verdict: 'passed' })
+    t.true((await compareWithOneJob(t, severalBugs, [], traces)).findings.length > 1)
+    const lateBug = () => withBugs('TermForgottenAtRestart', 'VoteOfAnEarlierTermCounts')
+    const later = goldenTraces(/^elections.(?!even-cluster)/)
+    t.is((await compareWithOneJob(t, lateBug, ['--fail-fast'], later)).findings.length, 1)
+  },
+)
 
 test('the jobs give up after as many hangs as one job', async (t) => {
   const { findings } = await compareWithOneJob(t, () => panicsOn(/"Timeout"/, HANG), PHASES)

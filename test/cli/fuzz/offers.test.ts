@@ -2,6 +2,7 @@
 import test from 'ava'
 import type { OptionName } from '../../../src/raft/Constants.ts'
 import { without } from '../../check/runs/Removals.ts'
+import { slowTest } from '../../Sweep.ts'
 import { basic, fuzzOn, searchOnly } from './fuzzOn.ts'
 
 const reportWith = async (...options: readonly OptionName[]): Promise<string> => {
@@ -35,17 +36,20 @@ test('the report asks for the variables of a read round only if the adapter numb
   )
 })
 
-test('the report says so if incomplete entries keep "executed" from being checked', async (t) => {
-  const core = basic({ options: ['LeaderNoOp'], executes: true })
-  const bare = (line: string) => {
-    const response = JSON.parse(core(line)) as { readonly state?: object }
-    const state = JSON.stringify(response.state ?? null).replaceAll(',"value":null', '')
-    return JSON.stringify({
-      ...response,
-      ...(response.state && { state: JSON.parse(state) as object }),
-    })
-  }
-  const hint = /report every field of each entry/
-  t.regex((await fuzzOn(bare, [...searchOnly(2), '--verbose'])).stdout, hint)
-  t.notRegex((await fuzzOn(core, [...searchOnly(2), '--verbose'])).stdout, hint)
-})
+slowTest(
+  'the report says so if incomplete entries keep "executed" from being checked',
+  async (t) => {
+    const core = basic({ options: ['LeaderNoOp'], executes: true })
+    const bare = (line: string) => {
+      const response = JSON.parse(core(line)) as { readonly state?: object }
+      const state = JSON.stringify(response.state ?? null).replaceAll(',"value":null', '')
+      return JSON.stringify({
+        ...response,
+        ...(response.state && { state: JSON.parse(state) as object }),
+      })
+    }
+    const hint = /report every field of each entry/
+    t.regex((await fuzzOn(bare, [...searchOnly(2), '--verbose'])).stdout, hint)
+    t.notRegex((await fuzzOn(core, [...searchOnly(2), '--verbose'])).stdout, hint)
+  },
+)

@@ -5,10 +5,11 @@ import { createClient } from '../../../src/fuzz/Client.ts'
 import { searchPlans } from '../../../src/fuzz/search/Plans.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { runWith, specFor } from '../../fuzz/Runs.ts'
+import { nightlyOr } from '../../Sweep.ts'
 import { checkFiles } from '../check/RunCheck.ts'
 import { type FuzzOutput, fuzzStaged, savedRun, stagedCommand } from './fuzzOn.ts'
 
-const RUNS = ['--runs', '30']
+const RUNS = 30
 
 /** Each design, and the benign deviation which shows that the runs reached it. */
 const DESIGNS = {
@@ -19,7 +20,10 @@ const DESIGNS = {
 
 for (const [design, deviation] of Object.entries(DESIGNS))
   test.serial(`a Raft with ${design} passes`, async (t) => {
-    const { code, stdout } = await fuzzStaged(`DESIGN=${design}`, RUNS)
+    const { code, stdout } = await fuzzStaged(`DESIGN=${design}`, [
+      '--runs',
+      String(nightlyOr(RUNS, 8)),
+    ])
     t.is(code, 0, stdout)
     t.regex(stdout, new RegExp(`benign +.*${deviation}`))
   })
@@ -38,7 +42,7 @@ test.serial('AutomaticSnapshots also passes in clusters that start with one vote
   const required = ['SingleServerChanges', 'Compaction'] as const
   const plans = searchPlans(1, { sizes: [2, 3, 4], features: new Map(), required }, new Map())
   const lines: TraceLine[] = []
-  for (let k = 0; k < 60; k++) {
+  for (let k = 0; k < nightlyOr(60, 15); k++) {
     const plan = plans.next().value
     const cluster = { ...plan.cluster, initialVoters: ['s1'] }
     const run = await runWith({ client, specFor, policy: {} }, { ...plan, cluster })
@@ -53,7 +57,7 @@ test.serial('AutomaticSnapshots also passes in clusters that start with one vote
 })
 
 const firstFinding = async (design: string, bug: string) => {
-  const flags = [...RUNS, '--fail-fast', '--json']
+  const flags = ['--runs', String(RUNS), '--fail-fast', '--json']
   const { code, stdout, files } = await fuzzStaged(`DESIGN=${design} BUG=${bug}`, flags)
   const name = (JSON.parse(stdout) as FuzzOutput).findings[0]?.name
   return { code, name, trace: savedRun(files)['run.ndjson'] }

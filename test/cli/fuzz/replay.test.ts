@@ -55,38 +55,41 @@ slowTest('a saved run tells apart messages that differ only in their notes', asy
   t.regex((await replay(saved.replaceAll('newerCopies', 'other'))).stdout, /no bug found/)
 })
 
-test('a run that is saved from a gallery test has no timeout that the specification disables', async (t) => {
-  const core = coreAdapter({
-    grain: 'step',
-    options: ['PreVote'],
-    show: (state) => ({ ...state, heardFromLeader: undefined }),
-  })
-  const states = new Map<string, object>()
-  let idleTimeouts = 0
-  // The state machine of s2 is always empty, which only the gallery notices.
-  const respond: Responder = (line) => {
-    const { event } = JSON.parse(line) as { event?: AdapterEvent }
-    const response = JSON.parse(core(line)) as { state?: object }
-    if (event === undefined) states.clear()
-    else if (response.state !== undefined) {
-      const state = withoutCommands(response.state)
-      states.set(event.server, state)
-      return JSON.stringify({
-        ...response,
-        state,
-        executed: event.server === 's2' || state.lastApplied === 0 ? null : 'x',
-      })
-    } else if (event.action === 'LeaderContactLapsed') {
-      idleTimeouts++
-      return JSON.stringify({ state: states.get(event.server) ?? {}, sent: [] })
+slowTest(
+  'a run that is saved from a gallery test has no timeout that the specification disables',
+  async (t) => {
+    const core = coreAdapter({
+      grain: 'step',
+      options: ['PreVote'],
+      show: (state) => ({ ...state, heardFromLeader: undefined }),
+    })
+    const states = new Map<string, object>()
+    let idleTimeouts = 0
+    // The state machine of s2 is always empty, which only the gallery notices.
+    const respond: Responder = (line) => {
+      const { event } = JSON.parse(line) as { event?: AdapterEvent }
+      const response = JSON.parse(core(line)) as { state?: object }
+      if (event === undefined) states.clear()
+      else if (response.state !== undefined) {
+        const state = withoutCommands(response.state)
+        states.set(event.server, state)
+        return JSON.stringify({
+          ...response,
+          state,
+          executed: event.server === 's2' || state.lastApplied === 0 ? null : 'x',
+        })
+      } else if (event.action === 'LeaderContactLapsed') {
+        idleTimeouts++
+        return JSON.stringify({ state: states.get(event.server) ?? {}, sent: [] })
+      }
+      return JSON.stringify(response)
     }
-    return JSON.stringify(response)
-  }
-  const { stdout, io } = await fuzzOn(respond, ['--only', 'gallery'])
-  t.regex(stdout, /^fuzz-RestartKeepsLastAppliedWithoutState\.ndjson: known bug /)
-  t.true(idleTimeouts > 0)
-  t.is(await main(['check', 'fuzz-RestartKeepsLastAppliedWithoutState.ndjson'], io), 0)
-})
+    const { stdout, io } = await fuzzOn(respond, ['--only', 'gallery'])
+    t.regex(stdout, /^fuzz-RestartKeepsLastAppliedWithoutState\.ndjson: known bug /)
+    t.true(idleTimeouts > 0)
+    t.is(await main(['check', 'fuzz-RestartKeepsLastAppliedWithoutState.ndjson'], io), 0)
+  },
+)
 
 test('check accepts a shortened request only if its line says so, and a longer one was sent', async (t) => {
   const request = { type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 }
@@ -147,15 +150,18 @@ test('a protocol error names the runs that were saved before it', async (t) => {
   t.regex(stderr, /earlier findings were saved as fuzz-crash\.ndjson/)
 })
 
-test('no phase makes up a request, such as one that begins a term without its no-op', async (t) => {
-  const core = basic({ options: ['LeaderNoOp'] })
-  const firstEntries: unknown[] = []
-  const respond: Responder = (line) => {
-    const { event } = JSON.parse(line) as { event?: { message?: ObservedMessage } }
-    const { prevLogTerm, entries: [first] = [] } = event?.message ?? {}
-    if (first !== undefined && first.term !== prevLogTerm) firstEntries.push(first.value)
-    return core(line)
-  }
-  t.like(await fuzzOn(respond, ['--runs', '1']), { code: 0 })
-  t.deepEqual(new Set(firstEntries), new Set([null]))
-})
+slowTest(
+  'no phase makes up a request, such as one that begins a term without its no-op',
+  async (t) => {
+    const core = basic({ options: ['LeaderNoOp'] })
+    const firstEntries: unknown[] = []
+    const respond: Responder = (line) => {
+      const { event } = JSON.parse(line) as { event?: { message?: ObservedMessage } }
+      const { prevLogTerm, entries: [first] = [] } = event?.message ?? {}
+      if (first !== undefined && first.term !== prevLogTerm) firstEntries.push(first.value)
+      return core(line)
+    }
+    t.like(await fuzzOn(respond, ['--runs', '1']), { code: 0 })
+    t.deepEqual(new Set(firstEntries), new Set([null]))
+  },
+)

@@ -7,7 +7,7 @@ import { faultyCores } from '../../../scripts/mutants/faultyCores.ts'
 import { version } from '../../../src/cli/version.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
 import { coreAdapter, type CoreAdapterOptions } from '../../fuzz/coreAdapter.ts'
-import { sweep } from '../../Sweep.ts'
+import { slowTest, sweep } from '../../Sweep.ts'
 import { basic, firstIn, fuzzOn, type Responder, savedRun, traceOf } from './fuzzOn.ts'
 
 const plantedBug = (bug: string) => faultyCores.find(({ name }) => name === bug)?.core ?? {}
@@ -135,7 +135,7 @@ test('a run whose test cannot finish after the fix passes by its inputs, if they
   t.like(await replay(queuing([]), saved + IMPOSSIBLE), { code: 3 })
 })
 
-test('a saved run records the version and the seed, which a replay keeps', async (t) => {
+slowTest('a saved run records the version and the seed, which a replay keeps', async (t) => {
   const faulty = () => basic(plantedBug('TwoVotesInOneTerm'))
   const { files } = await fuzzOn(faulty(), [...firstIn(20), '--seed', '7'])
   const { 'run.ndjson': saved } = savedRun(files)

@@ -8,7 +8,7 @@ import type { AdapterInput } from '../../../src/trace/Adapter.ts'
 import { checkedRunOf, failuresOf } from '../../check/TestTraces.ts'
 import { electingAtStart } from '../../fuzz/electingAtStart.ts'
 import { runOn } from '../../fuzz/Runs.ts'
-import { slowTest } from '../../Sweep.ts'
+import { nightlyOr, slowTest } from '../../Sweep.ts'
 import { basic, fuzzOn, type Responder, savedRun, searchOnly, traceOf } from './fuzzOn.ts'
 
 type Step = Omit<AdapterInput, 'server'>
@@ -68,7 +68,10 @@ for (const options of OPTION_SETS) {
     })
 
   slowTest(`the search passes such a sole voter with ${options.join(', ')}`, async (t) => {
-    const { code, stdout } = await fuzzOn(electingAtStart({ options }), searchOnly(30))
+    const { code, stdout } = await fuzzOn(
+      electingAtStart({ options }),
+      searchOnly(nightlyOr(30, 6)),
+    )
     t.is(code, 0, stdout)
   })
 }

@@ -11,16 +11,20 @@ import { DIFFERENCES } from '../../../scripts/canonical/Differences.ts'
 import { replay } from '../../../scripts/canonical/Replay.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { mutants } from '../../../scripts/mutants/mutants.ts'
+import { slowTest } from '../../Sweep.ts'
 
 const behaviors = readCommitted()
 
-test('the core follows the committed behaviors, in which every documented difference occurs', (t) => {
-  const result = replay(behaviors)
-  t.deepEqual(result.mismatches, [])
-  t.is(result.behaviors, COMMITTED_SEEDS)
-  t.is(result.steps, behaviors.flatMap(({ steps }) => steps).length)
-  for (const name of DIFFERENCES) t.true(result.differences[name] > 0, name)
-})
+slowTest(
+  'the core follows the committed behaviors, in which every documented difference occurs',
+  (t) => {
+    const result = replay(behaviors)
+    t.deepEqual(result.mismatches, [])
+    t.is(result.behaviors, COMMITTED_SEEDS)
+    t.is(result.steps, behaviors.flatMap(({ steps }) => steps).length)
+    for (const name of DIFFERENCES) t.true(result.differences[name] > 0, name)
+  },
+)
 
 test('the committed behaviors have three to five servers and take less than 2 MB', (t) => {
   t.deepEqual(new Set(behaviors.map(({ servers }) => servers.length).sort()), new Set([3, 4, 5]))

@@ -44,7 +44,9 @@ const OPTION_SETS = [
   ['AsynchronousStorage'],
 ]
 
-const SEEDS = [1, 2, 3]
+/** An even seed has a busy cluster, and an odd one a quiet cluster. The sets of options alternate in which comes first. */
+const seedsOf = (position: number): readonly number[] =>
+  position % 2 === 0 ? [2, 1, 3] : [1, 2, 3]
 
 const simulated = (names: readonly string[], seed: number): HeaderAndLines => {
   const options = Object.fromEntries(Object.entries(optionsNamed(names)).filter(([, isOn]) => isOn))
@@ -141,12 +143,18 @@ const scripted = (directory: string, isBuggy: boolean): readonly CorpusRun[] =>
     .filter((file) => !SERVER_FILE.test(nameOf(file)))
     .map((file) => ({ name: nameOf(file), isBuggy, run: expand(readLines(file), false) }))
 
-/** Returns every run, with all the fields that are known for it. */
-export const corpus = (): readonly CorpusRun[] => [
-  ...OPTION_SETS.flatMap((names) =>
-    SEEDS.map((seed) =>
-      generated(['simulation', seed, ...names].join(' '), false, simulated(names, seed)),
-    ),
+/**
+ * Returns every run, with all the fields that are known for it.
+ *
+ * @param seeds the number of simulations for each set of options, at most 3
+ */
+export const corpus = (seeds = 3): readonly CorpusRun[] => [
+  ...OPTION_SETS.flatMap((names, position) =>
+    seedsOf(position)
+      .slice(0, seeds)
+      .map((seed) =>
+        generated(['simulation', seed, ...names].join(' '), false, simulated(names, seed)),
+      ),
   ),
   ...filesIn('traces/golden').map((file) =>
     generated(`golden ${nameOf(file)}`, false, readLines(file)),
