@@ -297,7 +297,7 @@ const acquireLock = async () => {
 const NOT_GLOBALLY =
   'npm cannot build a package while it installs it globally. Run "npm pack" on the same URL or directory, and install that tarball.'
 
-const installAndBuild = async (extent, directories) => {
+const installMissing = async (extent, directories) => {
   for (const directory of directories) {
     if (isInstalled(directory, extent)) continue
     // Given a Git URL, npm would link the global package to a clone that it then deletes, and exit with 0.
@@ -307,9 +307,17 @@ const installAndBuild = async (extent, directories) => {
         'The packages could not be installed. Fix the errors above and try again.',
       )
   }
-  return (
-    (await build(extent)) || reportFailure('The build failed. Fix the errors above and try again.')
-  )
+  return true
+}
+
+const installAndBuild = async (extent, directories) =>
+  (await installMissing(extent, directories)) &&
+  ((await build(extent)) || reportFailure('The build failed. Fix the errors above and try again.'))
+
+/** Installs the development packages without building. Returns true on success. */
+export const installTools = async () => {
+  const release = await acquireLock()
+  return installMissing(WHOLE, ['.']).finally(release)
 }
 
 /**
@@ -333,4 +341,9 @@ export const makeReady = async (extent = WHOLE, directories = ['.']) => {
 // Node resolves links in a module's URL, but not in argv. GitHub's runner links a cached action's directory.
 const [, script = ''] = process.argv
 const isMain = existsSync(script) && realpathSync(script) === fileURLToPath(import.meta.url)
-if (isMain) process.exitCode = (await makeReady()) ? 0 : 2
+if (isMain) {
+  // In a checkout, `npx raft-conformance` runs `prepare` and hides its output. After `npm start`,
+  // a whole build would look like a hang.
+  const extent = process.env.npm_command === 'exec' ? PROGRAM : WHOLE
+  process.exitCode = (await makeReady(extent)) ? 0 : 2
+}

@@ -150,13 +150,15 @@ test.serial('npm start needs no test tools and checks no types, but a later buil
 
   const started = run('start', '--help')
   t.is(started.status, 0, started.stderr)
+  const npx = ['--cache', join(root, 'cache'), 'raft-conformance', '--version']
+  t.like(spawnSync('npx', npx, { cwd: root }), { status: 0 })
   t.false(existsSync(join(root, AVA)))
-  t.like(node(root, ...PROGRAM), { status: 0, stderr: '' })
   t.like(run('start', '--help'), { status: 0, stderr: '' }, 'the second start builds nothing')
 
   // An `npm start` that is still running would crash if its packages were deleted.
   const marker = join(root, 'node_modules/fp-ts/marker')
   writeFileSync(marker, '')
+  t.regex(run('format', '--version').stdout, /^\d+\.\d+/)
   const tested = run('test')
   t.is(tested.status, 2)
   t.regex(tested.stderr, /^src\/raft\/Raft\.ts.*TS2322/m)
