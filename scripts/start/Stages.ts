@@ -7,22 +7,15 @@ import type { Io } from '../../src/cli/io/Io.ts'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { replayCommitted } from '../canonical/Replay.ts'
 import { published } from '../vectors/Published.ts'
-import { checkReplay, type CoreCheck } from './Checks.ts'
+import { checkReplay } from './Checks.ts'
 import { checkReducer } from './Reducer.ts'
 import { exploreSafetyModel } from './Safety.ts'
-import { NOT_RUN } from './Summary.ts'
 import { checkGeneratedTraces } from './Traces.ts'
 import { replayVectors } from './Vectors.ts'
 
-/** Checks the code around the rules only if they match, because a faulty rule would make that code look wrong. */
-const checkVectors = (): CoreCheck => {
-  const vectors = published()
-  const mismatches = [...replayVectors(vectors)]
-  return mismatches.length === 0 ? checkReducer(vectors) : { ...NOT_RUN, details: [], mismatches }
-}
-
 const STAGES = {
-  vectors: checkVectors,
+  vectors: () => [...replayVectors(published())],
+  reducer: () => checkReducer(published()),
   traces: checkGeneratedTraces,
   safety: exploreSafetyModel,
   replay: () => checkReplay(replayCommitted()),

@@ -27,8 +27,10 @@ const PASSED = { status: 'ok', evidence: 'passed', details: [], mismatches: [] }
 const shortPlan = (io: Io): PlanStage => {
   const safety = inThisThread(io)('safety', 'SnapshotToLearner')
   let explored: ReturnType<typeof safety> | undefined
-  return ((name) => () =>
-    name === 'safety' ? (explored ??= safety()) : Promise.resolve(PASSED)) as PlanStage
+  return ((name) => () => {
+    if (name === 'safety') return (explored ??= safety())
+    return Promise.resolve(name === 'vectors' ? [] : PASSED)
+  }) as PlanStage
 }
 
 const runStart = async (names: string[], edits: Edits = {}, verbose = false) => {
