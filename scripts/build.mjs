@@ -25,7 +25,15 @@ export const root = fileURLToPath(new URL('..', import.meta.url))
 
 const MIN_NODE_MAJOR = 26
 
-const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples', 'private']
+const SOURCES = [
+  'src',
+  'test',
+  'scripts',
+  'docs/basic',
+  'examples',
+  'integrations/runners/typescript',
+  'private',
+]
 const STAMP = join(root, 'build', '.stamp')
 const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
 const RECORDS = join(root, 'build', 'inputs')
@@ -99,9 +107,11 @@ const install = (directory, extent) => {
   const cwd = join(root, directory)
   // The `prepare` script would start a second build, which would wait forever for this one's lock.
   const args = [...installCommand(directory, extent), '--ignore-scripts']
+  // `npm pack --dry-run` still runs `prepare`, and passes its options on.
+  const env = { ...process.env, npm_config_dry_run: 'false' }
   return npm?.endsWith('.js')
-    ? run('installing packages', process.execPath, [npm, ...args], { cwd })
-    : run('installing packages', `npm ${args.join(' ')}`, [], { cwd, shell: true })
+    ? run('installing packages', process.execPath, [npm, ...args], { cwd, env })
+    : run('installing packages', `npm ${args.join(' ')}`, [], { cwd, env, shell: true })
 }
 
 const filesBelow = (directory) =>
@@ -136,7 +146,6 @@ const inputFingerprint = () => {
     ...sources(),
     ...siteSources(),
     ...filesBelow(join(root, 'integrations', 'adapters', 'typescript')),
-    ...filesBelow(join(root, 'integrations', 'runners', 'typescript')),
     ...modules(),
     ...[WHOLE.project, PROGRAM.project, 'package.json', 'package-lock.json'].map((name) =>
       join(root, name),
@@ -181,22 +190,23 @@ const removeStaleOutputs = () => {
   if ([...expected].some((file) => !existing.has(file))) rmSync(COMPILER_STATE, { force: true })
 }
 
-const stampOf = (fingerprint, { project }) => `${fingerprint} ${project}`
+const writeStamp = (fingerprint, { project }) => {
+  const generated = ['spec', 'bundle', 'inputs'].map((name) => join(root, 'build', name))
+  const outputs = [...generated, ...sources().flatMap(outputsOf).filter(existsSync)]
+  const paths = outputs.map((file) => relative(root, file))
+  writeFileSync(STAMP, [fingerprint, project, ...paths].join('\n'))
+}
 
-/** Returns true if the last build had this fingerprint and extent, and its outputs still exist. */
-const wasBuilt = (fingerprint, extent) =>
-  existsSync(STAMP) &&
-  readFileSync(STAMP, 'utf8') === stampOf(fingerprint, extent) &&
-  ['spec', 'bundle', 'inputs', 'src', 'scripts'].every((name) =>
-    existsSync(join(root, 'build', name)),
-  ) &&
-  (extent === PROGRAM ||
-    sources()
-      .flatMap(outputsOf)
-      .every((file) => existsSync(file)))
-
-const isFresh = (fingerprint, extent) =>
-  wasBuilt(fingerprint, extent) || wasBuilt(fingerprint, WHOLE)
+/** Returns true if the last build had this fingerprint and at least this extent, and its outputs still exist. */
+const isFresh = (fingerprint, extent) => {
+  if (!existsSync(STAMP)) return false
+  const [builtFrom, project, ...outputs] = readFileSync(STAMP, 'utf8').split('\n')
+  return (
+    builtFrom === fingerprint &&
+    [extent.project, WHOLE.project].includes(project) &&
+    outputs.every((file) => existsSync(join(root, file)))
+  )
+}
 
 /**
  * Returns the inputs of an output that is built from the specification and the code in `directory`.
@@ -216,9 +226,10 @@ const describeInputs = (directory) => {
 const recordOf = (output) => join(RECORDS, `${output}.json`)
 
 /** Runs the compiled script that writes `build/OUTPUT`, and records its inputs if it succeeds. */
-const generate = async (label, script, output, inputs) => {
+const generate = async (label, script, output, inputs, options) => {
   rmSync(recordOf(output), { force: true })
-  if (!(await run(label, process.execPath, [`build/scripts/build/${script}`]))) return false
+  if (!(await run(label, process.execPath, [`build/scripts/build/${script}`], options)))
+    return false
   mkdirSync(RECORDS, { recursive: true })
   writeFileSync(recordOf(output), JSON.stringify(inputs))
   return true
@@ -243,12 +254,14 @@ const build = async (extent) => {
   removeStaleOutputs()
   // If this build compiles an edit that is then undone, an incremental build would see no change to rewrite.
   if (extent === PROGRAM) rmSync(COMPILER_STATE, { force: true })
+  // If the program's build fails, the whole build follows and reports the cause.
+  const options = extent === PROGRAM ? { stdio: 'ignore' } : {}
   const isBuilt =
-    (await run('compiling', process.execPath, [COMPILER, '-p', extent.project])) &&
-    (await generate('parsing the specification', 'parseSpec.js', 'spec', specInputs)) &&
-    (await generate('bundling', 'bundle.js', 'bundle', bundleInputs))
+    (await run('compiling', process.execPath, [COMPILER, '-p', extent.project], options)) &&
+    (await generate('parsing the specification', 'parseSpec.js', 'spec', specInputs, options)) &&
+    (await generate('bundling', 'bundle.js', 'bundle', bundleInputs, options))
   if (!isBuilt) return false
-  writeFileSync(STAMP, stampOf(fingerprint, extent))
+  writeStamp(fingerprint, extent)
   return true
 }
 
@@ -310,9 +323,13 @@ const installMissing = async (extent, directories) => {
   return true
 }
 
-const installAndBuild = async (extent, directories) =>
-  (await installMissing(extent, directories)) &&
-  ((await build(extent)) || reportFailure('The build failed. Fix the errors above and try again.'))
+const installAndBuild = async (extent, directories) => {
+  if (!(await installMissing(extent, directories))) return false
+  if (await build(extent)) return true
+  // Without types, a misspelled name shows as a crash of the minified bundle. The type check names its line.
+  if (extent === PROGRAM) return installAndBuild(WHOLE, directories)
+  return reportFailure('The build failed. Fix the errors above and try again.')
+}
 
 /** Installs the development packages without building. Returns true on success. */
 export const installTools = async () => {

@@ -155,14 +155,22 @@ test.serial('npm start needs no test tools and checks no types, but a later buil
   t.false(existsSync(join(root, AVA)))
   t.like(run('start', '--help'), { status: 0, stderr: '' }, 'the second start builds nothing')
 
+  rmSync(join(root, 'build/src/raft/Log.js'))
+  t.like(run('start', '--help'), { status: 0 }, 'a missing output is built again')
+
   // An `npm start` that is still running would crash if its packages were deleted.
   const marker = join(root, 'node_modules/fp-ts/marker')
   writeFileSync(marker, '')
-  t.regex(run('format', '--version').stdout, /^\d+\.\d+/)
-  const tested = run('test')
-  t.is(tested.status, 2)
-  t.regex(tested.stderr, /^src\/raft\/Raft\.ts.*TS2322/m)
+  const packed = spawnSync('npm', ['pack', '--dry-run'], { cwd: root, encoding: 'utf8' })
+  t.is(packed.status, 2)
+  t.regex(packed.stderr, /src\/raft\/Raft\.ts.*TS2322/)
   t.true(existsSync(join(root, AVA)) && existsSync(marker))
+  t.regex(run('format', '--version').stdout, /^\d+\.\d+/)
+
+  rmSync(join(root, 'integrations/runners/typescript/difference.ts'))
+  const broken = run('start', '--help')
+  t.is(broken.status, 2, 'the output of a deleted source does not run')
+  t.regex(broken.stderr, /^scripts\/start\/Vectors\.ts.*Cannot find module/m)
 })
 
 test.serial('ava runs the edited source, or says why it cannot', (t) => {
