@@ -4,7 +4,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import test from 'ava'
 import { type ActionName, actions } from '../../src/raft/Actions.ts'
 import type { Codec, Form } from '../../src/trace/Codec.ts'
-import { explain } from '../../src/trace/explain.ts'
+import { decodeValue, explain } from '../../src/trace/explain.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerSchema, lineSchema, type JsonSchema } from '../../scripts/generate/Schema.ts'
 import { sweepSize } from '../Sweep.ts'
@@ -68,7 +68,10 @@ for (const [name, codec, schema] of both) {
     [accepted(form), fc.array(edit, { minLength: 1, maxLength: 3 })],
     (t, value, edits) => {
       const wrong = edits.reduce(edited, value)
-      t.is(codec.is(wrong), accepts(wrong))
+      // A client ID such as -1 is valid, but `is` accepts only the string that decoding makes of it.
+      const decoded = decodeValue<unknown>(codec, name, wrong)
+      const canonical = accepts(wrong) && decoded._tag === 'Right' ? decoded.right : wrong
+      t.is(codec.is(canonical), accepts(wrong))
       t.is(isLeft(codec, wrong), !codec.is(wrong))
     },
     { numRuns: sweepSize(2000, 100) },
