@@ -34,6 +34,8 @@ export type RunFailure =
   | Extract<Recovery, { readonly kind: 'stuck' }>
   | {
       readonly kind: 'crash' | 'hang'
+      /** The name of a bug that the adapter has reported. */
+      readonly name?: string
       readonly message: string
       readonly stderr: string
       /** The action that the process was asked to take. Absent if it failed in `init`. */
@@ -44,12 +46,14 @@ export type RunFailure =
 export const failureName = (failure: RunFailure): string => {
   if (failure.kind === 'checked') return failure.names[0] ?? failure.kind
   if (failure.kind === 'reset') return failure.mistake
+  if ('name' in failure) return failure.name
   return 'action' in failure ? `${failure.kind}-${failure.action}` : failure.kind
 }
 
 /** Returns a text that is equal for two failures if they appear to show the same bug. */
 export const failureKey = (failure: RunFailure): string =>
   match(failure)
+    .with({ name: P.string }, failureName)
     .with(
       { kind: 'crash' },
       ({ message, stderr, during = 'init' }) =>

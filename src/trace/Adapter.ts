@@ -38,7 +38,7 @@ import { CommandResults, ReadMarks } from './Requests.ts'
 export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | NumericConstantName> &
   Required<Pick<TraceHeader, 'options'>>
 
-const CAPABILITIES = ['answers', 'anyRole', 'crash', 'meanwhile', 'shorten'] as const
+const CAPABILITIES = ['answers', 'anyRole', 'clock', 'crash', 'meanwhile', 'shorten'] as const
 
 /** An optional adapter feature, which lets `fuzz` inject more kinds of faults. */
 export type AdapterCapability = (typeof CAPABILITIES)[number]
@@ -73,6 +73,13 @@ export interface RejectedResponse {
 /** The response of a server that ignores a message, which is then treated as lost. */
 export interface LostResponse {
   readonly lost: string
+  /** See `StepResponse`. */
+  readonly disturbance?: string
+}
+
+/** The response of an adapter that has found a bug by itself, such as a deadlock. Its process is then replaced. */
+export interface BugResponse {
+  readonly bug: { readonly name: string; readonly why: string }
 }
 
 /** A sent message, to be delivered to its recipient. */
@@ -111,6 +118,15 @@ export interface AdapterInput {
   readonly isForbidden?: boolean
 }
 
+/** An event for an adapter with the `clock` capability. */
+export interface ClockEvent extends Pick<AdapterInput, 'server' | 'crash'> {
+  readonly action: 'PassTime' | 'FailCalls'
+  readonly args: { readonly ms: number } | { readonly j: ServerId }
+}
+
+export const isClockEvent = (event: AdapterInput | ClockEvent): event is ClockEvent =>
+  event.action === 'PassTime' || event.action === 'FailCalls'
+
 const TIMERS = ['election', 'heartbeat'] as const
 
 /** A timer that an adapter can report as pending. */
@@ -132,6 +148,15 @@ export interface StepResponse {
   readonly timers?: readonly AdapterTimer[]
   /** True if the step started the election timer, or restarted it with a full timeout. */
   readonly electionTimerReset?: boolean
+
+  // The remaining fields are not part of the protocol. `withClocks` sets them when it lets time pass.
+
+  /** The consecutive steps that this response combines. */
+  readonly steps?: readonly StepResponse[]
+  /** True if the input stood for a timer, so that even the first of `steps` may be any step. */
+  readonly isTimed?: true
+  /** Describes a way in which the run departed from its plan, through no fault of the server. */
+  readonly disturbance?: string
 }
 
 /** Any response to an event. */
@@ -149,15 +174,10 @@ const withNote = ({ message, note }: AdapterEnvelope): unknown => ({
 })
 
 /** Serializes the request for one server to take a step. */
-export const inputText = ({
-  server,
-  action,
-  args,
-  crash,
-  received,
-  meanwhile,
-}: AdapterInput): string =>
-  JSON.stringify({
+export const inputText = (event: AdapterInput | ClockEvent): string => {
+  if (isClockEvent(event)) return JSON.stringify({ event })
+  const { server, action, args, crash, received, meanwhile } = event
+  return JSON.stringify({
     event: {
       server,
       action: isForward(received) ? FORWARD.action : action,
@@ -167,6 +187,7 @@ export const inputText = ({
       ...(meanwhile && { meanwhile: withNote(meanwhile) }),
     },
   })
+}
 
 /** A server cannot refuse to crash. */
 const DECLINABLE = ACTIONS.filter((action) => action !== 'Restart')
@@ -185,9 +206,20 @@ const ReadyResponse = closed<ReadyResponse>('a ready response', {
 const RejectedResponse = closed<RejectedResponse>('a rejected response', {
   refused: required(text('a string')),
 })
-const LostResponse = closed<LostResponse>('a lost response', { lost: required(text('a string')) })
+const LostResponse = closed<Pick<LostResponse, 'lost'>>('a lost response', {
+  lost: required(text('a string')),
+})
 
-interface RawStepResponse extends Omit<StepResponse, 'sent'> {
+const BugResponse = closed<BugResponse>('a bug response', {
+  bug: required(
+    closed<BugResponse['bug']>('a bug', {
+      name: required(text('a string')),
+      why: required(text('a string')),
+    }),
+  ),
+})
+
+interface RawStepResponse extends Omit<StepResponse, 'sent' | 'steps' | 'isTimed' | 'disturbance'> {
   readonly sent: readonly unknown[]
 }
 
@@ -247,9 +279,10 @@ const readEnvelope = (at: number, value: unknown): E.Either<string, AdapterEnvel
 const readEnvelopes = E.traverseReadonlyArrayWithIndex(readEnvelope)
 
 /** Parses the response to an event. Returns an error message if the line is malformed. */
-export const readStepResponse = (line: string): E.Either<string, EventResponse> => {
+export const readStepResponse = (line: string): E.Either<string, EventResponse | BugResponse> => {
   const value = parseJson(line)
   if (E.isLeft(value)) return value
+  if (has(value.right, 'bug')) return decodeValue(BugResponse, 'the response', value.right)
   if (has(value.right, 'lost')) return decodeValue(LostResponse, 'the response', value.right)
   const decoded = decodeResponse(StepResponse, value.right)
   if (E.isLeft(decoded)) return decoded

@@ -172,6 +172,10 @@ const verdictOf = (c: GalleryCluster, isAffected: boolean): Verdict => {
     !c.isOrdered || !reordered,
     'the test needs to reorder or duplicate messages, but the network is ordered',
   )
+  assume(
+    c.disturbance === undefined,
+    `the test needs to run as planned, but ${c.disturbance ?? ''}`,
+  )
   return { verdict: isAffected ? 'affected' : 'not affected', inputs: c.inputs.length, reordered }
 }
 
