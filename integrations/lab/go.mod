@@ -1,0 +1,3 @@
+module raftconformance/lab
+
+go 1.27
