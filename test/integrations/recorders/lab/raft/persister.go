@@ -4,16 +4,18 @@ import "sync"
 
 // Persister simulates a server's stable storage.
 type Persister struct {
-	mu    sync.Mutex
-	state []byte
+	mu              sync.Mutex
+	state, snapshot []byte
 	// afterSave, if set, runs once at the end of the next Save.
 	afterSave func()
 }
 
-func (ps *Persister) Save(state []byte) {
+func MakePersister() *Persister { return &Persister{} }
+
+func (ps *Persister) Save(state, snapshot []byte) {
 	ps.mu.Lock()
 	afterSave := ps.afterSave
-	ps.state, ps.afterSave = state, nil
+	ps.state, ps.snapshot, ps.afterSave = state, snapshot, nil
 	ps.mu.Unlock()
 	if afterSave != nil {
 		afterSave()
@@ -26,7 +28,13 @@ func (ps *Persister) ReadRaftState() []byte {
 	return ps.state
 }
 
+func (ps *Persister) ReadSnapshot() []byte {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	return ps.snapshot
+}
+
 // Copy returns a copy of the current state, which later writes by a crashed server cannot change.
 func (ps *Persister) Copy() *Persister {
-	return &Persister{state: ps.ReadRaftState()}
+	return &Persister{state: ps.ReadRaftState(), snapshot: ps.ReadSnapshot()}
 }

@@ -17,11 +17,13 @@ var (
 	useNoOps   bool // a new leader appends an entry without a command (§8)
 )
 
-// ApplyMsg delivers a committed command to the service, or a snapshot that ends at CommandIndex.
+// ApplyMsg delivers a committed command or a snapshot to the service.
 type ApplyMsg struct {
-	Command      interface{}
-	CommandIndex int
-	Snapshot     []byte
+	CommandValid, SnapshotValid bool
+	Command                     interface{}
+	CommandIndex                int
+	Snapshot                    []byte
+	SnapshotTerm, SnapshotIndex int
 }
 
 type Role int
@@ -114,7 +116,7 @@ func (rf *Raft) persist() {
 			panic(err)
 		}
 	}
-	rf.persister.Save(state.Bytes())
+	rf.persister.Save(state.Bytes(), rf.snapshot)
 }
 
 func (rf *Raft) readPersist(state []byte) {
@@ -185,11 +187,11 @@ func (rf *Raft) applier() {
 			close(rf.applyCh)
 			return
 		}
-		message := ApplyMsg{CommandIndex: rf.lastIncludedIndex, Snapshot: rf.snapshot}
+		message := ApplyMsg{SnapshotValid: true, Snapshot: rf.snapshot, SnapshotTerm: rf.log[0].Term, SnapshotIndex: rf.lastIncludedIndex}
 		if rf.lastApplied >= rf.lastIncludedIndex {
-			message = ApplyMsg{CommandIndex: rf.lastApplied + 1, Command: rf.entry(rf.lastApplied + 1).Command}
+			message = ApplyMsg{CommandValid: true, CommandIndex: rf.lastApplied + 1, Command: rf.entry(rf.lastApplied + 1).Command}
 		}
-		rf.lastApplied = message.CommandIndex
+		rf.lastApplied = max(message.CommandIndex, message.SnapshotIndex)
 		rf.mu.Unlock()
 		rf.applyCh <- message
 		rf.mu.Lock()

@@ -104,8 +104,8 @@ func (c *cluster) apply(i int, server *Raft, applyCh chan ApplyMsg) {
 		if c.servers[i] != server {
 			continue // this instance has crashed
 		}
-		if message.Snapshot != nil {
-			c.applied[i] = slices.Clone(c.agreed[:message.CommandIndex])
+		if message.SnapshotValid {
+			c.applied[i] = slices.Clone(c.agreed[:message.SnapshotIndex])
 			continue
 		}
 		c.applied[i] = append(c.applied[i], message.Command)
