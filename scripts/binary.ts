@@ -28,6 +28,7 @@ const EMBEDDED = [
   'integrations/starter',
   'integrations/recorders',
   'integrations/adapters',
+  'integrations/lab',
   'traces/vectors/v1',
   'build/grammar',
   'node_modules/web-tree-sitter/web-tree-sitter.wasm',

@@ -3,6 +3,7 @@ import type { Verdict } from '../check/Verdict.ts'
 import type { FuzzResults, ReplayGap, ReplayTally } from './Campaign.ts'
 import { findUntestedWrites } from './crashes/Coverage.ts'
 import { findUnseenServices } from './Evidence.ts'
+import { findLabUncertainty } from './Lab.ts'
 import { findMissingParts, findStageUncertainty } from './StageGaps.ts'
 
 export const TOO_LITTLE =
@@ -58,12 +59,12 @@ export const findInconclusiveness = (results: FuzzResults): string | undefined =
   const { evidence, totals, stage, replayStage, search, hasFollowedGenerated } = results
   // A service that has worked once can still get stuck after a fault, which only a recovery shows.
   const needsRecoveries = search !== undefined || hasFollowedGenerated !== undefined
-  return (
+  const why =
     findUntested(results) ??
     findUnverified(results) ??
     findUnseenServices(evidence, (stage ?? replayStage) !== undefined)[0] ??
     (needsRecoveries && 2 * totals.recovered < totals.runs ? UNSEEN_RECOVERY : undefined)
-  )
+  return results.lab === undefined ? why : findLabUncertainty(results.lab, why)
 }
 
 export const fuzzVerdict = (results: FuzzResults): Verdict => {

@@ -37,6 +37,10 @@ const REQUIRED_FIELDS: Readonly<Partial<Record<FuzzStage, readonly (keyof Observ
 export const findUnsupported = (results: FuzzResults): readonly string[] => {
   const { stage, ready, supported, ignoresCrashPoint } = results
   if (stage === undefined) return []
+  if (results.lab !== undefined)
+    return includesStage(stage, 'compaction') && !supported?.options.includes('Compaction')
+      ? ['Snapshot saves no snapshot to the persister']
+      : []
   const gaps: string[] = []
   if (includesStage(stage, 'crashes') && ready?.can?.includes('crash') !== true)
     gaps.push(
@@ -75,7 +79,8 @@ export const findMissingParts = (results: FuzzResults): readonly string[] => {
   const untaken = totals.runs < STAGE_RUNS ? [] : findUntaken(results).filter(isVisible)
   return findUnsupported(results).concat(
     untaken.map((action) => {
-      const declined = mayDecline.includes(action) ? ', and remove it from "mayDecline"' : ''
+      const declined =
+        mayDecline.includes(action) && !results.lab ? ', and remove it from "mayDecline"' : ''
       return `no server took the action ${action} in ${totals.runs} runs; implement it${declined}`
     }),
   )
@@ -85,11 +90,12 @@ export const findMissingParts = (results: FuzzResults): readonly string[] => {
 export const findStageUncertainty = (results: FuzzResults): string | undefined => {
   const { stage, totals, omitted = [], digests = [], reported } = results
   if (stage === undefined) return undefined
+  const hasClocks = results.ready?.can?.includes('clock') === true
   const lacksDigest = !reported.digest || omitted.includes('digest')
   const unreported = [
     ...findUnreportedFields(results).map((name) => `state.${name}`),
-    ...(omitted.includes('timers') ? ['timers'] : []),
-    ...('unreported' in totals.resets ? ['electionTimerReset'] : []),
+    ...(omitted.includes('timers') && !hasClocks ? ['timers'] : []),
+    ...('unreported' in totals.resets && !hasClocks ? ['electionTimerReset'] : []),
     ...(includesStage(stage, 'compaction') && lacksDigest ? ['digest'] : []),
   ]
   if (unreported.length > 0)

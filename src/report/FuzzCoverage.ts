@@ -89,14 +89,17 @@ const showRecoveries = ({ totals, stage }: FuzzResults): readonly string[] =>
   )
 
 /** Lists the findings and the declined requests that did not fail the runs. */
-const showTolerated = ({ totals, mayDecline, stage }: FuzzResults): readonly string[] => {
+const showTolerated = ({ totals, mayDecline, stage, lab }: FuzzResults): readonly string[] => {
   const deviations = Object.values(totals.deviations)
   const named = (...kinds: readonly string[]): string =>
     deviations.flatMap((group) => (kinds.includes(group.kind) ? group.acceptAs : [])).join(', ')
   return [
     ...labeled('benign', named('benign')),
     ...labeled('accepted', named('suspicious', 'unexplained')),
-    ...labeled('may decline', mayDecline.filter((name) => isNameInStage(stage, name)).join(', ')),
+    ...labeled(
+      'may decline',
+      mayDecline.filter((name) => !lab && isNameInStage(stage, name)).join(', '),
+    ),
     ...labeled('waived', Object.keys(totals.waived).join(', ')),
   ]
 }
@@ -177,8 +180,9 @@ const searchOffers = ({
   supported,
   totals,
   stage,
+  lab,
 }: FuzzResults): readonly string[] => {
-  if (supported === undefined || totals.runs === 0) return []
+  if (supported === undefined || lab !== undefined || totals.runs === 0) return []
   // A Raft that pipelines is tested just as much if it does not declare Pipelining.
   const options = OPTIONS.filter(
     (option) =>
@@ -316,7 +320,7 @@ export const showBriefCoverage = (given: FuzzResults): readonly string[] => {
       showShortReach(totals.situations, (name) => isSituationInStage(stage, name)),
       ...rows,
       ...showUnfinished(results, false),
-      MORE_TO_TEST,
+      results.lab === undefined ? MORE_TO_TEST : '--verbose lists what was not reached.',
     ]
   return showReach(
     [...showReplays(results), ...rows],

@@ -10,8 +10,8 @@ export const showIncompleteStage = (
   ...labeled('missing', ...missing),
 ]
 
-export const showCompleteStage = (stage: FuzzStage): readonly string[] => {
-  const [next] = stagesAfter(stage)
+export const showCompleteStage = (stage: FuzzStage, isLab = false): readonly string[] => {
+  const next = stagesAfter(stage).find((each) => !isLab || each !== 'membership')
   return [
     `The ${stage} stage is complete. The lengths of timeouts and their randomization are not tested.`,
     next === undefined

@@ -86,6 +86,12 @@ export const memoryIo = (
     spawnAdapter: () => {
       throw new Error('memoryIo does not implement spawnAdapter; pass it as an override')
     },
+    runCommand: () => {
+      throw new Error('memoryIo does not implement runCommand; pass it as an override')
+    },
+    temporaryDirectory: () => {
+      throw new Error('memoryIo does not implement temporaryDirectory; pass it as an override')
+    },
     joinParent: () => undefined,
     startCopy: () => {
       throw new Error('memoryIo does not implement startCopy; pass it as an override')

@@ -9,15 +9,19 @@ import {
   createClient,
   type ProcessClient,
 } from '../../fuzz/Client.ts'
+import { withClocks } from '../../fuzz/clocks/ClockClient.ts'
 import { gallery } from '../../fuzz/gallery/Gallery.ts'
 import type { FuzzStage } from '../../fuzz/Stages.ts'
 import { MAX_LINE_LENGTH } from '../../trace/Read.ts'
 import type { ReportOptions } from '../check/CheckReports.ts'
 import type { Io } from '../io/Io.ts'
 import type { CommonOptions } from '../Subcommand.ts'
+import { replacingProcesses } from './lab/replacingProcesses.ts'
 
 export interface FuzzOptions extends CommonOptions, ReportOptions, AdapterTimeouts {
+  /** With `lab`, this is empty until the adapter has been built. */
   readonly adapter: string
+  readonly lab?: string
   readonly stage?: FuzzStage
   readonly seconds: number
   readonly runs?: number
@@ -57,8 +61,10 @@ const closingForGood = (client: ProcessClient): ProcessClient => {
   }
 }
 
-export const clientOf = (options: FuzzOptions, spawn: Io['spawnAdapter']): ProcessClient =>
-  closingForGood(createClient(() => spawn(options.adapter, MAX_LINE_LENGTH), options))
+export const clientOf = (options: FuzzOptions, spawn: Io['spawnAdapter']): ProcessClient => {
+  const client = createClient(() => spawn(options.adapter, MAX_LINE_LENGTH), options)
+  return closingForGood(withClocks(options.lab === undefined ? client : replacingProcesses(client)))
+}
 
 export const harnessOf = async (
   { accept, waive, strict }: FuzzOptions,

@@ -82,7 +82,11 @@ export const reportFuzzResults = async (
   findings: readonly SavedFinding[],
   seconds: number,
 ): Promise<ExitCode> => {
-  const context = { strict: options.strict === true, verbose: options.verbose === true }
+  const context = {
+    strict: options.strict === true,
+    verbose: options.verbose === true,
+    isLab: results.lab !== undefined,
+  }
   const report = showFuzzResults(results, findings, context)
   const unmet = findUnmetByFuzz(results, options.require)
   const text = [...report, ...(unmet?.outcome.text ?? [])]

@@ -39,23 +39,34 @@ const killTree = (child: ChildProcess, signal: NodeJS.Signals): void => {
   }
 }
 
-/** The children share their handlers, because Node prints a warning for an event with more than ten. */
-const pendingKills = new Set<() => void>()
+/** The cleanups share their handlers, because Node prints a warning for an event with more than ten. */
+const cleanups = new Set<() => void>()
 
-const killAll = (): void => {
-  for (const kill of pendingKills) kill()
+/** The latest cleanup goes first, so that a program is dead before its directory is deleted. */
+const cleanUp = (): void => {
+  for (const cleanup of [...cleanups].toReversed()) cleanup()
 }
 
 const setHandlers = (method: 'on' | 'off'): void => {
-  process[method]('exit', killAll)
+  process[method]('exit', cleanUp)
   for (const signal of SIGNALS) process[method](signal, forwardSignal)
 }
 
 const forwardSignal = (signal: NodeJS.Signals): void => {
-  killAll()
-  pendingKills.clear()
+  cleanUp()
+  cleanups.clear()
   setHandlers('off')
   process.kill(process.pid, signal)
+}
+
+/** Calls `cleanup` when this program exits or receives a termination signal. Returns a function that cancels that. */
+export const beforeExit = (cleanup: () => void): (() => void) => {
+  if (cleanups.size === 0) setHandlers('on')
+  cleanups.add(cleanup)
+  return () => {
+    cleanups.delete(cleanup)
+    if (cleanups.size === 0) setHandlers('off')
+  }
 }
 
 /**
@@ -67,12 +78,7 @@ export const killOnExit = (
   killSignal: NodeJS.Signals = 'SIGKILL',
 ): (() => void) => {
   const kill = (): void => killTree(child, killSignal)
-  if (pendingKills.size === 0) setHandlers('on')
-  pendingKills.add(kill)
-  child.on('close', () => {
-    pendingKills.delete(kill)
-    if (pendingKills.size === 0) setHandlers('off')
-  })
+  child.on('close', beforeExit(kill))
   return kill
 }
 

@@ -72,6 +72,21 @@ export type Io = {
    * @param maxLineLength the maximum length of a response, in characters
    */
   readonly spawnAdapter: (command: string, maxLineLength: number) => AdapterProcess
+  /** Runs a shell command, and returns the ends of its output. It has no exit code if it was killed, as at the time limit. */
+  readonly runCommand: (
+    command: string,
+    cwd: string,
+    timeoutSeconds?: number,
+  ) => Promise<{
+    readonly code: number | undefined
+    readonly stdout: string
+    readonly stderr: string
+  }>
+  /** Creates an empty directory, which `remove` or the end of this process deletes. */
+  readonly temporaryDirectory: () => Either<
+    Problem,
+    { readonly path: string; readonly remove: () => void }
+  >
   /** Runs this program in another process, which shares this one's standard error. */
   readonly startCopy: (
     args: readonly string[],

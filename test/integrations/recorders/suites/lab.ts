@@ -36,7 +36,7 @@ interface InjectedBug extends ExpectedBug {
 /** Makes the sample solution take snapshots, call from helper goroutines, and append no-ops. */
 const FULL_DESIGN = ['-snapshot-every=4', '-helpers', '-no-ops']
 
-const INJECTED_BUGS: readonly InjectedBug[] = [
+export const INJECTED_BUGS: readonly InjectedBug[] = [
   {
     name: 'vote-not-persisted',
     what: 'votedFor is not persisted',
@@ -155,7 +155,7 @@ const TEST_RESULTS: Readonly<Record<string, TestResult>> = {
 }
 
 /** Lets a stale response lower matchIndex. That is benign, so it fails only with `--strict`. */
-const MATCH_FALLS: Replacement = [
+export const MATCH_FALLS: Replacement = [
   'max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))',
   'args.PrevLogIndex + len(args.Entries)',
 ]
