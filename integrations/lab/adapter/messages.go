@@ -26,6 +26,9 @@ func (s *session) encodeMessages(messages []cluster.Message) []object {
 		if m.IsReply {
 			message = encodeReply(rpc, message, fields.Live{Value: m.Reply})
 		}
+		if message["lastIncludedIndex"] == int64(0) {
+			message = asHeartbeat(message, m.IsReply)
+		}
 		message["dest"], message["note"] = s.names[m.Dest()], m.ID
 		sent = append(sent, message)
 	}
@@ -41,7 +44,7 @@ func (s *session) encodeRequest(rpc *layout.RPC, args fields.Copy) object {
 	}
 	switch {
 	case rpc.Entries != nil:
-		request["entries"] = rpc.Entries.Read(args, 0, s.cluster.IsCommand)
+		request["entries"] = rpc.Entries.Read(args, rpc.Overlap, s.cluster.IsCommand)
 	case rpc.Kind == layout.AppendEntries:
 		request["entries"] = []layout.Entry{}
 	case rpc.Kind == layout.InstallSnapshot:
@@ -76,4 +79,17 @@ func encodeReply(rpc *layout.RPC, request object, reply fields.Source) object {
 		}
 	}
 	return response
+}
+
+// asHeartbeat converts a message about an empty snapshot. Some leaders send one before they have taken
+// any, which is harmless, but which the specification cannot do. It says as much as a heartbeat.
+func asHeartbeat(message object, isReply bool) object {
+	heartbeat := object{"type": "AppendEntriesRequest", "prevLogIndex": 0, "prevLogTerm": 0, "entries": []layout.Entry{}, "leaderCommit": 0}
+	if isReply {
+		heartbeat = object{"type": "AppendEntriesResponse", "success": message["done"], "matchIndex": 0}
+	}
+	if term, ok := message["term"]; ok {
+		heartbeat["term"] = term
+	}
+	return heartbeat
 }

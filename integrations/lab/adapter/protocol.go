@@ -74,6 +74,21 @@ func serve(host *cluster.Host, l *layout.Layout) {
 	}
 }
 
+// usualDeviations are safe, and common in correct solutions. If one of them stalls the cluster, the
+// recovery or the gallery finds that.
+var usualDeviations = []string{
+	// Solutions drop any reply that may be stale, often before they look at its term.
+	"message-ignored",
+	"HandleRequestVoteResponse.higher-term-ignored",
+	"HandleAppendEntriesResponse.higher-term-ignored",
+	"HandleInstallSnapshotResponse.higher-term-ignored",
+	// A follower may wait with a commit until a request has new entries.
+	"commit-index-behind",
+	// A new leader may start matchIndex at its snapshot, whose entries are committed.
+	"BecomeLeader.matchIndex-at-snapshot",
+	"HandleRequestVoteResponse.matchIndex-at-snapshot",
+}
+
 func (s *session) begin(init initRequest) object {
 	size := len(init.Servers)
 	// Many solutions count votes and replicas only when a reply arrives, which the lab allows.
@@ -90,9 +105,7 @@ func (s *session) begin(init initRequest) object {
 	if slices.Contains(init.Options, "Compaction") && slices.Contains(s.layout.Parts, "compaction") {
 		does, options = append(does, "InstallSnapshot"), append(options, "Compaction")
 	}
-	// Solutions drop any reply that may be stale, and some commit late. Both are proved safe, and
-	// the recovery finds the cases in which they stall the cluster.
-	accept := []string{"message-ignored", "commit-index-behind"}
+	accept := slices.Clone(usualDeviations)
 	if slices.Contains(s.layout.Unidentified(), "AppendEntries.leaderCommit") {
 		accept = append(accept, "commit-index-unverified")
 	}

@@ -13,6 +13,8 @@ type Server struct {
 	// Raft is the result of Make.
 	Raft    reflect.Value
 	Service Service
+	// Installed is the index of the last snapshot that the service took from applyCh.
+	Installed int64
 	// Disk has the contents of the persister.
 	Disk Disk
 

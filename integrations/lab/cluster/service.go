@@ -76,7 +76,7 @@ func (p *process) applySnapshot(term, index int64, snapshot []byte) {
 		p.server.cluster.host.abort("wrong-snapshot",
 			"a message on applyCh has SnapshotIndex %d, but its snapshot ends at index %d", index, restored.Applied)
 	}
-	p.server.Service = restored
+	p.server.Service, p.server.Installed = restored, index
 	p.activate()
 }
 

@@ -93,7 +93,9 @@ var everyone = []int{0, 1, 2}
 
 func (r *healthyRun) view(id int) view {
 	s := r.cluster.Servers[id]
-	return view{fields.CopyOf(s.Raft), id, s.Service.Applied, cluster.DecodeSnapshot(s.Disk.Snapshot).Applied}
+	// A faulty follower may not save the snapshot that it has installed.
+	snapshot := max(cluster.DecodeSnapshot(s.Disk.Snapshot).Applied, s.Installed)
+	return view{fields.CopyOf(s.Raft), id, s.Service.Applied, snapshot}
 }
 
 func (r *healthyRun) give(id int, input cluster.Input) {

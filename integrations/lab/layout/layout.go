@@ -125,6 +125,8 @@ type RPC struct {
 	// Numbers has the integer fields of the request, by their names in the trace format.
 	Numbers map[string]*fields.Number
 	Entries *Entries
+	// Overlap is 1 if the entries begin with the one at prevLogIndex, and otherwise 0.
+	Overlap int
 
 	ReplyTerm *fields.Number
 	// Success is the reply's voteGranted or success.
@@ -141,10 +143,12 @@ func SnapshotIn(args fields.Copy) int64 {
 	return 0
 }
 
+const withSnapshot = " with a snapshot"
+
 // keyOf identifies the kind of a request. Some solutions send their snapshots with AppendEntries.
 func keyOf(method string, args fields.Copy) string {
 	if SnapshotIn(args) > 0 {
-		return method + " with a snapshot"
+		return method + withSnapshot
 	}
 	return method
 }
@@ -154,6 +158,6 @@ func (l *Layout) RPCOf(method string, args fields.Copy) *RPC {
 	if rpc, ok := l.RPCs[keyOf(method, args)]; ok {
 		return rpc
 	}
-	// A faulty leader can send a request for a snapshot without the snapshot.
-	return l.RPCs[method+" with a snapshot"]
+	// A leader can send the request for a snapshot without a snapshot.
+	return l.RPCs[method+withSnapshot]
 }

@@ -26,7 +26,10 @@ func (h history) findRPCs() map[string]*RPC {
 		default:
 			f.findRequestVote()
 		}
-		rpcs[key] = f.rpc
+		// Without entries, this is the RPC for snapshots, and the leader had none to send.
+		if byKey[key+withSnapshot] == nil || f.rpc.Entries != nil {
+			rpcs[key] = f.rpc
+		}
 	}
 	return rpcs
 }
@@ -103,11 +106,18 @@ func (f rpcFinder) findAppendEntries() {
 		requests = append(requests, e.args)
 	}
 	f.rpc.Entries = f.findEntries(requests)
+	for _, args := range requests {
+		// Only a request that repeats the previous entry can begin with the dummy at index 0.
+		if index, _ := f.indexBefore(f.rpc.Entries, args); index == -1 {
+			f.rpc.Overlap = 1
+		}
+	}
 	previous := func(e *exchange) (int64, bool) {
 		if f.rpc.Entries == nil { // This RPC is a separate heartbeat.
 			return f.logIndex(e.applied), e.isSettled && e.reply != nil
 		}
-		return f.indexBefore(f.rpc.Entries, e.args)
+		index, hasCommands := f.indexBefore(f.rpc.Entries, e.args)
+		return index + int64(f.rpc.Overlap), hasCommands
 	}
 	f.find("prevLogIndex", "prev", indexOffsets, previous)
 	f.find("prevLogTerm", "prev", f.termOffsets(), func(e *exchange) (int64, bool) {

@@ -114,6 +114,7 @@ func (h history) findVotedFor() *fields.Number {
 	for _, c := range h.candidates {
 		samples = append(samples, fields.Sample{In: c.raft, Want: int64(c.id) + 1, Situation: "candidate"})
 	}
+	hasVoter := false
 	for _, e := range h.exchanges {
 		if e.isLeader || e.reply == nil || e.replyTerm != e.term {
 			continue
@@ -121,9 +122,14 @@ func (h history) findVotedFor() *fields.Number {
 		// A field that keeps the vote of an earlier term needs a second one, and is left out.
 		if grants, isKnown := h.shouldGrant(e); isKnown && grants {
 			samples = append(samples, fields.Sample{In: e.recipient.raft, Want: int64(e.from) + 1})
+			hasVoter = true
 		} else if isKnown {
 			samples = append(samples, fields.Sample{In: e.recipient.raft})
 		}
+	}
+	// The server's own ID would fit the candidates alone.
+	if !hasVoter {
+		return nil
 	}
 	return fields.Search{Samples: samples, Offsets: []int64{1, 0}, Hint: "vote", Limit: int64(len(everyone))}.Find()
 }

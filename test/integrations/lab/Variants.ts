@@ -107,7 +107,7 @@ const CAMPAIGNS_AT_ONCE: readonly SourceEdit[] = [
 ]
 
 /** The vote is valid only together with its term, so no single field has it. */
-const VOTE_WITH_TERM: readonly SourceEdit[] = [
+export const VOTE_WITH_TERM: readonly SourceEdit[] = [
   addField('voteTerm int'),
   [
     'rf.currentTerm, rf.votedFor, rf.role = term, -1, Follower',
@@ -120,6 +120,28 @@ const VOTE_WITH_TERM: readonly SourceEdit[] = [
   ['{&rf.currentTerm, &rf.votedFor,', '$& &rf.voteTerm,'],
 ]
 
+/** The entries of a request begin with the one at `prevLogIndex`. */
+const REPEATS_PREVIOUS_ENTRY: readonly SourceEdit[] = [
+  ['rf.log[previous+1-rf.lastIncludedIndex:]', 'rf.log[previous-rf.lastIncludedIndex:]'],
+  [
+    '\trf.updateTerm(args.Term)\n\treply.Term, reply.Sender',
+    '\targs.Entries = args.Entries[1:]\n$&',
+  ],
+  ['\tif !reply.Success {', '\targs.Entries = args.Entries[1:]\n$&'],
+]
+
+/** A leader whose follower needs the first entry sends a snapshot too, although it has none. */
+const SENDS_EMPTY_SNAPSHOT: readonly SourceEdit[] = [
+  ['\t\t\tentries := append(', '\t\t\tif previous == 0 {\nrf.sendSnapshot(i)\n}\n$&'],
+]
+
+/** A reply to an earlier term is dropped unread, and `matchIndex` starts at the snapshot. */
+const TRUSTS_ITS_TERM: readonly SourceEdit[] = [
+  ['reply AppendEntriesReply) {\n', '$&\tif args.Term != rf.currentTerm {\nreturn\n}\n'],
+  ['rf.matchIndex[j] = 0', 'rf.matchIndex[j] = rf.lastIncludedIndex'],
+  ['max(rf.matchIndex[i]+1, min(rf.nextIndex[i], args.PrevLogIndex))', 'max(1, args.PrevLogIndex)'],
+]
+
 /** Each variant combines several designs, because compiling one takes as long as testing it. */
 export const DESIGNS = {
   'the design of the paper': [],
@@ -130,6 +152,11 @@ export const DESIGNS = {
     ...WRAPPED_MAKE,
     ...MISLEADING_NAMES,
   ],
+  'overlapping entries, empty snapshots and dropped replies': [
+    ...REPEATS_PREVIOUS_ENTRY,
+    ...SENDS_EMPTY_SNAPSHOT,
+    ...TRUSTS_ITS_TERM,
+  ],
   'polling, a check for a quorum, one call per peer and an election at the start': [
     ...POLLING,
     ...CHECKS_QUORUM,
@@ -137,8 +164,6 @@ export const DESIGNS = {
     ...CAMPAIGNS_AT_ONCE,
   ],
 } satisfies Record<string, readonly SourceEdit[]>
-
-export const UNIDENTIFIED_VOTE = VOTE_WITH_TERM
 
 /** The solution after each of the first three parts of the lab. */
 export const UNFINISHED = {

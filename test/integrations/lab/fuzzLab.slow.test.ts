@@ -20,7 +20,7 @@ import {
   HIDDEN_BUGS,
   type SourceEdit,
   UNFINISHED,
-  UNIDENTIFIED_VOTE,
+  VOTE_WITH_TERM,
 } from './Variants.ts'
 
 const PROGRAM = resolve('build/src/cli/bin.js')
@@ -75,15 +75,23 @@ test.serial(
       '{rf.currentTerm, rf.votedFor, rf.voteTerm,',
       '{rf.currentTerm, -1, 0,',
     ]
-    const correct = labWith(t, UNIDENTIFIED_VOTE)('--only search --runs 3 --jobs 2')
+    const correct = labWith(t, VOTE_WITH_TERM)('--only search --runs 3 --jobs 2')
     t.is(correct.status, 0, correct.stdout)
     t.regex(correct.stdout, /^No field behaves like votedFor, so a lost vote shows only once/m)
-    t.regex(
-      labWith(t, [...UNIDENTIFIED_VOTE, forgets])('--fail-fast').stdout,
-      /violates SingleVote/,
-    )
+    t.regex(labWith(t, [...VOTE_WITH_TERM, forgets])('--fail-fast').stdout, /violates SingleVote/)
   },
 )
+
+test.serial('a voter that keeps its term does not make its ID pass for its vote', (t) => {
+  const keepsTerm: SourceEdit = [
+    '\trf.updateTerm(args.Term)\n\tlast :=',
+    '\tif args.Term > rf.currentTerm {\nreply.VoteGranted = true\nreturn\n}\n\tlast :=',
+  ]
+  t.regex(
+    labWith(t, [keepsTerm])('--runs 1 --fail-fast').stdout,
+    /^No field behaves like votedFor/m,
+  )
+})
 
 for (const { name, what, errors, pattern } of INJECTED_BUGS)
   test.serial(`fuzz --lab finds that ${what}`, (t) => {
