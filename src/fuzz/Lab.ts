@@ -1,6 +1,6 @@
 /** The facts about a solution of MIT's lab that a first run reveals, before `fuzz` injects any fault but partitions. */
 import type { RunFailure } from './Failure.ts'
-import { type FuzzStage, STAGES } from './Stages.ts'
+import { type FuzzStage, STAGES, stagesThrough } from './Stages.ts'
 
 export interface LabSurvey {
   /** The stages that the solution has begun. */
@@ -20,6 +20,20 @@ export const lastStageOf = ({ parts }: LabSurvey): FuzzStage | undefined =>
   parts.includes('compaction')
     ? undefined
     : STAGES[STAGES.findIndex((it) => !parts.includes(it)) - 1]
+
+const MISSING_PARTS: Partial<Record<FuzzStage, string>> = {
+  replication: 'Start accepts no command (part B)',
+  crashes: 'nothing is saved to the persister (part C)',
+  compaction: 'Snapshot saves no snapshot (part D)',
+}
+
+/** Returns a clause for each part up to a stage that the solution is known to lack. */
+export const findMissingLabParts = (survey: LabSurvey, stage: FuzzStage): readonly string[] =>
+  survey.unreached === undefined && survey.failure === undefined
+    ? stagesThrough(stage).flatMap((it) =>
+        survey.parts.includes(it) ? [] : (MISSING_PARTS[it] ?? []),
+      )
+    : []
 
 /** Returns the reason why a lab cannot pass, given the reason that any other implementation would get. */
 export const findLabUncertainty = (

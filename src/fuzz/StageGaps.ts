@@ -7,6 +7,7 @@ import type { OptionName } from '../raft/Constants.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { FuzzResults } from './Campaign.ts'
 import { findUntestedWrites } from './crashes/Coverage.ts'
+import { findMissingLabParts } from './Lab.ts'
 import {
   type FuzzStage,
   includesStage,
@@ -37,10 +38,7 @@ const REQUIRED_FIELDS: Readonly<Partial<Record<FuzzStage, readonly (keyof Observ
 export const findUnsupported = (results: FuzzResults): readonly string[] => {
   const { stage, ready, supported, ignoresCrashPoint } = results
   if (stage === undefined) return []
-  if (results.lab !== undefined)
-    return includesStage(stage, 'compaction') && !supported?.options.includes('Compaction')
-      ? ['Snapshot saves no snapshot to the persister']
-      : []
+  if (results.lab !== undefined) return findMissingLabParts(results.lab, stage)
   const gaps: string[] = []
   if (includesStage(stage, 'crashes') && ready?.can?.includes('crash') !== true)
     gaps.push(

@@ -284,7 +284,7 @@ const showNotReached = (results: FuzzResults, verbose: boolean): readonly string
     ...labeled('situations', ...wrapList(totals.runs === 0 ? [] : listed)),
     ...labeled('actions', ...wrapList(untaken.filter((name) => isNameInStage(stage, name)))),
     ...showUncheckedRules(results),
-    ...showUntestedResets(totals),
+    ...(results.lab === undefined ? showUntestedResets(totals) : []),
     ...labeled('to test more', ...searchOffers(results)),
   ]
 }

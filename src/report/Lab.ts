@@ -16,18 +16,27 @@ const MISSING_AFTER: Partial<Record<FuzzStage, string>> = {
   crashes: 'Snapshot saves nothing, so snapshots were not tested.',
 }
 
-export const showLabLimits = (survey: LabSurvey): readonly string[] => {
-  const stage = lastStageOf(survey)
-  const missing =
-    survey.unreached === undefined
-      ? stage && MISSING_AFTER[stage]
-      : `In the first run, the servers did not ${survey.unreached}, so later parts of the lab may be untested.`
-  return survey.failure === undefined
-    ? [
-        ...(missing === undefined ? [] : [missing]),
-        ...survey.unidentified.map(
-          (name) => `No field behaves like ${name}, so ${HIDDEN[name] ?? 'it was not checked'}.`,
-        ),
-      ]
-    : []
+const showMissingPart = (survey: LabSurvey, stage: FuzzStage | undefined): string | undefined => {
+  if (survey.unreached !== undefined)
+    return `In the first run, the servers did not ${survey.unreached}, so later parts of the lab may be untested.`
+  return stage !== undefined && stage === lastStageOf(survey) ? MISSING_AFTER[stage] : undefined
 }
+
+/** @param stage the stage that was tested, if any */
+export const showLabLimits = (
+  survey: LabSurvey,
+  stage: FuzzStage | undefined,
+): readonly string[] => {
+  if (survey.failure !== undefined) return []
+  const unidentified = survey.unidentified.map(
+    (name) =>
+      `No field was recognized as ${name}, so ${HIDDEN[name] ?? 'it was not checked'}. That need not be a mistake.`,
+  )
+  return [showMissingPart(survey, stage) ?? [], unidentified].flat()
+}
+
+/** Adapts a line from the report of `check`, which assumes that its reader has written the trace. */
+export const withoutLoggingAdvice = (line: string): readonly string[] =>
+  /is not always logged|the sender's line is missing/.test(line)
+    ? []
+    : [line.replace(' or its logging.', '.').replace('The logged state', 'The state')]

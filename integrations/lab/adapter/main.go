@@ -24,6 +24,12 @@ func check(err error) {
 	}
 }
 
+// exitWith writes the last line of output.
+func exitWith(line any) {
+	check(output.Encode(line))
+	os.Exit(0)
+}
+
 // Main runs one of two commands, and exits.
 //
 //	identify FILE  writes the solution's layout to FILE, and its description to the output
@@ -35,16 +41,21 @@ func Main(solution cluster.Solution) {
 	// With one core, the goroutines of a step run in the same order every time.
 	runtime.GOMAXPROCS(1)
 	run := func(t *testing.T) {
-		host := &cluster.Host{Solution: solution, T: t, Abort: func(bug cluster.Bug) {
-			check(output.Encode(object{"bug": bug}))
-			os.Exit(1)
-		}}
-		go host.WatchForSpinning()
+		host := &cluster.Host{Solution: solution, T: t}
+		host.Abort = func(bug cluster.Bug) { exitWith(object{"bug": bug}) }
+		host.Refuse = func(why string) {
+			if command == "identify" {
+				exitWith(object{"unsupported": why})
+			}
+			// This response is not a finding, and ends fuzz with exit code 2.
+			exitWith("MISUSE: " + why + ".")
+		}
+		go host.Watch()
 		if command == "identify" {
 			identify(host, file)
-		} else {
-			serve(host, readLayout(file))
+			exitWith(object{"isComplete": true})
 		}
+		serve(host, readLayout(file))
 		os.Exit(0)
 	}
 	// synctest needs a *testing.T, which only the testing package can create.
@@ -62,7 +73,7 @@ func identify(host *cluster.Host, file string) {
 			description["unreached"] = l.Unreached
 		}
 		if l.UsesPreVote {
-			description["unsupported"] = "the solution holds pre-votes, which --lab does not support"
+			host.Refuse("the solution holds pre-votes, which --lab does not support")
 		}
 		check(output.Encode(description))
 	}

@@ -1,8 +1,6 @@
 package adapter
 
 import (
-	"fmt"
-	"os"
 	"slices"
 
 	"raftconformance/lab/cluster"
@@ -18,9 +16,7 @@ func (s *session) encodeMessages(messages []cluster.Message) []object {
 		args := fields.CopyOf(m.Args)
 		rpc := s.layout.RPCOf(m.Method, args)
 		if rpc == nil {
-			// This response is not a finding, and ends fuzz with exit code 2.
-			check(output.Encode(fmt.Sprintf("MISUSE: the solution calls %s, which it did not do in the first run.", m.Method)))
-			os.Exit(2)
+			s.host.Refuse("the solution calls " + m.Method + ", which it did not do in the first run")
 		}
 		message := s.encodeRequest(rpc, args)
 		if m.IsReply {

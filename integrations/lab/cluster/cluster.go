@@ -33,6 +33,8 @@ type Host struct {
 	T *testing.T
 	// Abort reports a bug and ends the process.
 	Abort func(Bug)
+	// Refuse reports a design that cannot be tested, and ends the process.
+	Refuse func(why string)
 }
 
 func (h *Host) abort(name, format string, args ...any) {

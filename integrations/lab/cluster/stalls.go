@@ -2,9 +2,6 @@ package cluster
 
 import (
 	"strings"
-	"sync/atomic"
-	"syscall"
-	"time"
 
 	"raftconformance/lab/stacks"
 	"raftconformance/lab/sync"
@@ -52,38 +49,4 @@ func (p *process) reportDeadlock(name, goroutine string) {
 		host.abort("deadlock", "%s waits for the lock from %s, whose holder is blocked at %s", name, holder.Position(), at)
 	}
 	host.abort("deadlock", "%s waits for the lock from %s, which was never unlocked", name, holder.Position())
-}
-
-// progress counts the steps, and the times that a server's clock has advanced.
-var progress atomic.Int64
-
-// maxSpinTime is the CPU time that a step may take without blocking. Elapsed time would also count
-// the work of other processes.
-const maxSpinTime = time.Second
-
-func cpuTime() time.Duration {
-	var usage syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
-		panic(err)
-	}
-	return time.Duration(usage.Utime.Nano())
-}
-
-// WatchForSpinning reports a bug if a goroutine never blocks, which stops its server's clock.
-// Run it in a goroutine of its own.
-func (h *Host) WatchForSpinning() {
-	seen, since := progress.Load(), cpuTime()
-	for range time.Tick(maxSpinTime / 10) {
-		if now := progress.Load(); now != seen || running.Load() == nil {
-			seen, since = now, cpuTime()
-		}
-		if cpuTime()-since < maxSpinTime {
-			continue
-		}
-		for _, g := range stacks.All() {
-			if at := g.Position(h.Module); at != "" && strings.HasPrefix(g.State, "runn") {
-				h.abort("spinning", "the loop around %s never sleeps or blocks", at)
-			}
-		}
-	}
 }

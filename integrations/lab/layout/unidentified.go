@@ -10,7 +10,7 @@ import (
 func (l *Layout) Unidentified() []string {
 	hasLog := slices.Contains(l.Parts, "replication")
 	missing := map[string]bool{
-		"votedFor":    l.VotedFor == nil,
+		"votedFor":    len(l.RPCs) > 0 && l.VotedFor == nil,
 		"log":         hasLog && l.Log == nil,
 		"commitIndex": hasLog && l.CommitIndex == nil,
 		"matchIndex":  hasLog && l.MatchIndex == nil,

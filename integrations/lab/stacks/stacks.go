@@ -38,14 +38,29 @@ func All() map[string]Goroutine {
 
 var position = regexp.MustCompile(`(?m)^\t(\S+\.go:\d+)`)
 
-// Position returns the innermost position of the goroutine within a module, such as "raft.go:12".
-// It ignores labrpc, which is not part of a solution, and returns "" if there is no other position.
-func (g Goroutine) Position(module string) string {
+// Positions returns the goroutine's positions within a module, such as "raft.go:12", innermost first.
+// It ignores labrpc, which is not part of a solution.
+func (g Goroutine) Positions(module string) (positions []string) {
 	frames, _, _ := strings.Cut(g.Stack, "\ncreated by ")
 	for _, match := range position.FindAllStringSubmatch(frames, -1) {
 		if strings.HasPrefix(match[1], module+"/") && !strings.Contains(match[1], "/labrpc/") {
-			return path.Base(match[1])
+			positions = append(positions, path.Base(match[1]))
 		}
 	}
-	return ""
+	return positions
+}
+
+// Position returns the first of the positions, or "" if there is none.
+func (g Goroutine) Position(module string) string {
+	return append(g.Positions(module), "")[0]
+}
+
+// CanRun reports whether the goroutine is not blocked.
+func (g Goroutine) CanRun() bool { return g.State == "running" || g.State == "runnable" }
+
+// WaitsOutsideBubble reports whether the goroutine waits on a channel that its synctest bubble does not own.
+func (g Goroutine) WaitsOutsideBubble() bool {
+	header, _, _ := strings.Cut(g.Stack, "\n")
+	isOnChannel := strings.HasPrefix(g.State, "chan ") || g.State == "select"
+	return isOnChannel && strings.Contains(header, "synctest bubble") && !strings.Contains(header, " (")
 }

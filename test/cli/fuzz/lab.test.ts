@@ -14,7 +14,9 @@ type Ended = Partial<Awaited<ReturnType<Io['runCommand']>>>
 const ALL_PARTS = ['elections', 'replication', 'crashes', 'compaction']
 
 const surveyed = (...lines: readonly object[]): Ended => ({
-  stdout: [{ parts: ALL_PARTS }, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''),
+  stdout: [{ parts: ALL_PARTS, isComplete: true }, ...lines]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join(''),
 })
 
 /** Runs `fuzz` with the given ends of the compiler and of the first run. */
@@ -48,7 +50,9 @@ const LAB = ['--lab', 'labs']
 for (const [flags, ends, message] of [
   [[], [], /^specify either --adapter COMMAND, or --lab DIRECTORY/],
   [[...LAB, '--adapter', 'x'], [], /^specify either/],
-  [['--lab', 'other'], [], /^other: cannot find raft\.go/],
+  [['--lab', '.'], [], /^\.: cannot find raft\.go/],
+  [['--lab', 'other'], [], /^other: no such file or directory/],
+  [['--lab', 'labs/src/raft1/raft.go'], [{ code: 1, stderr: 'no build' }], /no build/],
   [[...LAB, '--stage', 'membership'], [], /^the lab has no membership changes/],
   [LAB, [{ code: 127 }], /^cannot run "go"/],
   [
@@ -66,13 +70,14 @@ for (const [flags, ends, message] of [
 
 for (const [end, headline] of [
   [
-    { code: 1, ...surveyed({ bug: { name: 'spinning', why: 'at raft.go:3' } }) },
+    { code: 1, ...surveyed({ isComplete: false, bug: { name: 'spinning', why: 'at raft.go:3' } }) },
     /^spinning: at raft\.go:3\n/,
   ],
   [
     { code: 2, stderr: 'panic: boom\n' },
     /^crash: the process exited with code 2\n.*\n +panic: boom/,
   ],
+  [{ code: 0 }, /^crash: the process exited with code 0\n/],
   [{ code: undefined }, /^hang: the process did not finish within 60 s\n/],
 ] as const)
   test(`a first run that ends with ${String(headline)} is the only finding`, async (t) => {
@@ -86,8 +91,8 @@ test('the report says what was left out, and never mentions the adapter', async 
   const survey = surveyed({ unidentified: ['votedFor', 'RequestVote.term'] })
   const { code, stdout } = await fuzzLab([...LAB, ...searchOnly(1), '--verbose'], [{}, survey])
   t.is(code, 0)
-  t.regex(stdout, /^No field behaves like votedFor, so a lost vote shows only once/m)
-  t.regex(stdout, /^No field behaves like RequestVote\.term, so it was not checked\.$/m)
+  t.regex(stdout, /^No field was recognized as votedFor, so a lost vote shows only once/m)
+  t.regex(stdout, /^No field was recognized as RequestVote\.term, so it was not checked\./m)
   t.notRegex(stdout, /adapter/)
 })
 
@@ -95,6 +100,13 @@ test('a solution is tested up to the first part that it lacks', async (t) => {
   const survey = surveyed({ parts: ['elections', 'crashes'] })
   const { stdout } = await fuzzLab([...LAB, '--runs', '1'], [{}, survey])
   t.regex(stdout, /^Start accepts no command, so only elections were tested\.$/m)
+})
+
+test('a stage whose part is unwritten is incomplete, and nothing is run', async (t) => {
+  const survey = surveyed({ parts: ['elections'] })
+  const { stdout, ...result } = await fuzzLab([...LAB, '--stage', 'replication'], [{}, survey])
+  t.like(result, { code: 1, processes: 0 })
+  t.regex(stdout, /not complete.*\n +missing +Start accepts no command \(part B\)\n$/)
 })
 
 test('a solution that got stuck in the first run cannot pass', async (t) => {

@@ -190,7 +190,7 @@ export const HIDDEN_BUGS: Record<string, readonly [RegExp, ...SourceEdit[]]> = {
     ['\trf.votes++\n', '$&\trf.GetState()\n'],
   ],
   'a loop that spins': [
-    /^spinning: the loop around raft\.go:\d+ never sleeps or blocks$/m,
+    /^spinning: a loop never sleeps or blocks; its goroutine is at raft\.go:\d+/m,
     ['\t\ttime.Sleep(heartbeat)\n', ''],
   ],
   'a panic': [

@@ -64,7 +64,7 @@ for (const [name, edits] of Object.entries(DESIGNS))
       const phases = seed === 1 ? '' : ' --only search'
       const { status, stdout } = fuzz(`--seed ${seed} --runs ${nightlyOr(20, 2)}${phases}`)
       t.is(status, 0, stdout)
-      t.notRegex(stdout, /No field behaves|not tested/)
+      t.notRegex(stdout, /No field was|not tested/)
     }
   })
 
@@ -77,7 +77,7 @@ test.serial(
     ]
     const correct = labWith(t, VOTE_WITH_TERM)('--only search --runs 3 --jobs 2')
     t.is(correct.status, 0, correct.stdout)
-    t.regex(correct.stdout, /^No field behaves like votedFor, so a lost vote shows only once/m)
+    t.regex(correct.stdout, /^No field was recognized as votedFor, so a lost vote shows only once/m)
     t.regex(labWith(t, [...VOTE_WITH_TERM, forgets])('--fail-fast').stdout, /violates SingleVote/)
   },
 )
@@ -89,7 +89,7 @@ test.serial('a voter that keeps its term does not make its ID pass for its vote'
   ]
   t.regex(
     labWith(t, [keepsTerm])('--runs 1 --fail-fast').stdout,
-    /^No field behaves like votedFor/m,
+    /^No field was recognized as votedFor/m,
   )
 })
 
@@ -142,6 +142,26 @@ test.serial(
     t.like(fuzz('--stage compaction'), { status: 1 })
   },
 )
+
+test.serial('a channel that all servers share is refused with its line', (t) => {
+  const { status, stderr } = labWith(t, [
+    ['const heartbeat =', 'var shared = make(chan int)\n$&'],
+    ['\tgo rf.ticker()\n', '$&\tgo func() { <-shared }()\n'],
+  ])('--runs 1')
+  t.is(status, 2)
+  t.regex(stderr, /raft\.go:\d+ waits on a channel from outside of Make/)
+})
+
+test.serial('a solution with pre-votes is refused', (t) => {
+  const { status, stderr } = labWith(t, [
+    [
+      '\trf.currentTerm++\n',
+      '\trf.restartTimer()\n\tgo rf.call(0, "PreVote", &RequestVoteArgs{}, &RequestVoteReply{}, func() {})\n\treturn\n',
+    ],
+  ])('--runs 1')
+  t.is(status, 2)
+  t.regex(stderr, /holds pre-votes/)
+})
 
 test.serial('code that does not compile, or a missing Go, gives exit code 2 and the cause', (t) => {
   const fuzz = labWith(t, [['\trf.votes++\n', '\trf.vote++\n']])

@@ -1,24 +1,24 @@
 /** Builds the adapter for a solution of MIT's lab (integrations/lab), and finds out which parts the solution has. */
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { findCrashReport } from '../../../fuzz/CrashReport.ts'
 import type { LabSurvey } from '../../../fuzz/Lab.ts'
+import type { BugResponse } from '../../../trace/Adapter.ts'
 import type { Io } from '../../io/Io.ts'
 import type { Problem } from '../../Problem.ts'
 import { shellQuote } from '../../shellQuote.ts'
 
-/** Returns the directory that has raft.go, given that directory or the root of the labs. */
+/** Returns the directory that has raft.go, given that file, its directory or the root of the labs. */
 const findSolution = async (io: Io, lab: string): Promise<E.Either<Problem, string>> => {
+  if (await io.isFile(lab)) return findSolution(io, dirname(lab))
   for (const path of ['', 'raft1', 'raft', 'src/raft1', 'src/raft'])
     if (await io.isFile(join(lab, path, 'raft.go')))
       return E.right(await io.realPath(join(lab, path)))
-  return E.left({
-    file: lab,
-    message:
-      'cannot find raft.go, src/raft1/raft.go or src/raft/raft.go; specify the root directory of the labs',
-  })
+  const message =
+    'cannot find raft.go, src/raft1/raft.go or src/raft/raft.go; specify the root directory of the labs'
+  return E.flatMap(await io.listDirectory(lab), () => E.left({ file: lab, message }))
 }
 
 /** Returns the text of every file in one of the package's directories, by its path in `target`. */
@@ -60,15 +60,16 @@ const compile = async (io: Io, lab: string, solution: string, directory: string)
 const commandFor = (directory: string, mode: 'identify' | 'serve'): string =>
   `cd ${shellQuote(directory)} && unset RAFT_TRACE && exec ./solution ${mode} layout.json 3>&1 1>&2`
 
-/** Runs the solution without faults. Its output has a line for each step of that run, and one for a bug. */
+/** Runs the solution without faults. Its output has a line for each step of that run, and one for its end. */
 const survey = async (io: Io, directory: string, seconds: number): Promise<LabSurvey> => {
   const command = commandFor(directory, 'identify')
   const { code, stdout, stderr } = await io.runCommand(command, directory, seconds)
-  const { bug, ...found } = Object.assign(
+  const { bug, isComplete, ...found } = Object.assign(
     { parts: [], unidentified: [] },
     ...stdout.split('\n').map((line) => JSON.parse(line || '{}') as unknown),
-  ) as LabSurvey & { readonly bug?: { readonly name: string; readonly why: string } }
-  if (code === 0) return found
+  ) as LabSurvey & Partial<BugResponse> & { readonly isComplete?: true }
+  // The exit code would not do, because the solution itself may exit with 0.
+  if (isComplete) return found
   if (bug)
     return { ...found, failure: { kind: 'crash', name: bug.name, message: bug.why, stderr: '' } }
   const failure =

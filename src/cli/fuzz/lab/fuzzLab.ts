@@ -4,7 +4,7 @@ import { uncheckedRun } from '../../../fuzz/AdapterRun.ts'
 import { emptyResults, type FuzzResults } from '../../../fuzz/Campaign.ts'
 import type { RunFailure } from '../../../fuzz/Failure.ts'
 import type { GalleryFinding } from '../../../fuzz/gallery/GalleryBug.ts'
-import { type LabSurvey, lastStageOf } from '../../../fuzz/Lab.ts'
+import { findMissingLabParts, type LabSurvey, lastStageOf } from '../../../fuzz/Lab.ts'
 import { STAGE_RUNS } from '../../../fuzz/Stages.ts'
 import { headerOf } from '../../../fuzz/Transcript.ts'
 import { serverIds } from '../../../sim/Config.ts'
@@ -54,6 +54,8 @@ export const fuzzLab = async (
   const run = async ({ command, survey }: LabAdapter): Outcome => {
     const { unsupported, failure } = survey
     if (unsupported !== undefined) return E.left({ file: lab, message: unsupported })
+    if (!isReplay && stage !== undefined && findMissingLabParts(survey, stage).length > 0)
+      return E.right({ ...emptyResults(), stage, lab: survey })
     const results = failure
       ? E.right(failedAtOnce(failure, io.now() - startMs))
       : await test({ ...(isReplay ? options : forParts(options, survey)), adapter: command })
