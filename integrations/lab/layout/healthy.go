@@ -9,78 +9,22 @@ import (
 	"raftconformance/lab/fields"
 )
 
-// view is a server at a moment when the run determines its variables.
-type view struct {
-	raft fields.Copy
-	id   int
-	// applied and snapshot are command indexes.
-	applied, snapshot int64
-}
-
-// command is a command that Start has accepted. The run commits all of them.
-type command struct {
-	text string
-	cluster.Started
-	// elections is the number of leaders so far, each of which may have appended a no-op.
-	elections int64
-}
-
-// exchange is a request, and its reply if it was delivered.
-type exchange struct {
-	method      string
-	args, reply fields.Copy
-	from, to    int
-
-	// These fields describe the sender when it sent the request.
-	term     int64
-	isLeader bool
-	applied  int64
-	// isSettled is true if the cluster had applied all commands then, and the leader was not new.
-	isSettled bool
-	// replicated is the number of commands that had reached any follower.
-	replicated int
-
-	// These fields describe the recipient after it handled the request.
-	replyTerm int64
-	recipient view
-}
-
-// settled is the state of a server after all commands have been applied.
-type settled struct {
-	view
-	// matched is a leader's last command index for each follower, and is nil for other servers.
-	matched map[int]int64
-}
-
-// observations has everything that was seen in the run.
-type observations struct {
-	firstTerm int64
-	fresh     fields.Copy
-	commands  []command
-	exchanges []*exchange
-	settled   []settled
-	// candidates has each server just after it has campaigned.
-	candidates []view
-	// newLeaders has each server just after its first election.
-	newLeaders   []view
-	hasPersisted bool
-	// unreached is the goal at which the run got stuck, if it did.
-	unreached string
-}
-
 // healthyRun drives three servers through a script in which their logs never conflict. It makes terms,
 // indexes and IDs differ from each other, so that each variable has a history of its own.
 type healthyRun struct {
 	observations
-	cluster    *cluster.Cluster
-	inFlight   []cluster.Message
-	byCall     map[*cluster.Call]*exchange
-	byContent  map[string]*exchange
+	cluster  *cluster.Cluster
+	inFlight []cluster.Message
+	byCall   map[*cluster.Call]*exchange
+	// byContent has the first attempt of each request.
+	byContent map[string]*exchange
+	// replicated has the commands that have reached a follower.
 	replicated map[string]bool
-	reachable  []int
-	leader     int
-	elections  int64
-	isSettled  bool
+	// reachable lists the servers that can be called.
+	reachable []int
+	leader    int
+	elections int64
+	isSettled bool
 }
 
 const (
@@ -205,6 +149,10 @@ func (r *healthyRun) replicate(count int, followers ...int) bool {
 	for range count {
 		c := command{text: fmt.Sprint("command ", len(r.commands)+1), elections: r.elections}
 		if r.give(r.leader, cluster.Start(c.text, &c.Started)); !c.IsLeader || c.Index < 1 {
+			// If Start has never worked, the solution has only elections.
+			if len(r.commands) > 0 {
+				r.unreached = "accept a command"
+			}
 			return false
 		}
 		r.commands = append(r.commands, c)

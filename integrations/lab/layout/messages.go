@@ -135,9 +135,11 @@ func (f rpcFinder) findAppendEntries() {
 		if len(f.commands) == 0 {
 			return true, true
 		}
-		// A follower is missing entries only after it was cut off, and has then applied all that it has.
+		// A follower that was cut off has applied all that it has. One that is just a batch of commands
+		// behind may have entries that it has not applied, so its reply is uncertain.
+		const smallBatch = 2
 		applied := f.logIndex(e.recipient.applied)
-		return index <= applied, isCertain && (index <= applied || e.applied >= e.recipient.applied+3)
+		return index <= applied, isCertain && (index <= applied || e.applied > e.recipient.applied+smallBatch)
 	})
 }
 

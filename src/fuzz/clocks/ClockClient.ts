@@ -44,8 +44,7 @@ function* pursue(server: ServerId, wait: Wait, crash?: number): Events<readonly 
       if (!(yield* give('PassTime', { ms }))) return
   }
   yield* passTime(wait.patienceMs)
-  if (isOver()) return steps
-  for (const j of wait.blockers(steps)) yield* give('FailCalls', { j })
+  for (const j of wait.blockers(steps)) if (!isOver()) yield* give('FailCalls', { j })
   yield* passTime(wait.limitMs ?? NEVER_MS)
   return steps
 }

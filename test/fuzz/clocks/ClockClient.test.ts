@@ -81,6 +81,12 @@ test('an idle server has its calls fail, and lacks the timer if it stays idle', 
   t.deepEqual(response, { refused: 'no timer for Timeout fired in 60 s' })
 })
 
+test('no further call fails once the first failure has ended the wait', async (t) => {
+  const give = await serverWith()
+  const { events } = await give({ action: 'Timeout' }, IDLE, step('Candidate', 1, votes(1)))
+  t.deepEqual(events, ['PassTime', 'FailCalls s2'])
+})
+
 test('a heartbeat fails only the calls to a follower that the leader skips, and the next one is brief', async (t) => {
   const give = await serverWith(step('Leader', 1))
   const [toS2, toS3] = [step('Leader', 1, heartbeats('s2')), step('Leader', 1, heartbeats('s3'))]

@@ -143,6 +143,16 @@ test.serial(
   },
 )
 
+test.serial(
+  'a solution that stops accepting commands does not pass as one without snapshots',
+  (t) => {
+    const refuses: SourceEdit = ['!= Leader || rf.dead {', '!= Leader || rf.lastIndex() == 8 {']
+    const { status, stdout } = labWith(t, [refuses])('--only search --runs 1')
+    t.not(status, 0)
+    t.regex(stdout, /^In the first run, the servers did not accept a command/m)
+  },
+)
+
 test.serial('a channel that all servers share is refused with its line', (t) => {
   const { status, stderr } = labWith(t, [
     ['const heartbeat =', 'var shared = make(chan int)\n$&'],
