@@ -14,6 +14,7 @@ const DIRECTORIES = [
   'test/oracles',
   'test/long',
   'examples',
+  'integrations/lab',
   'integrations/recorders',
 ]
 
