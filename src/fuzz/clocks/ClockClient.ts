@@ -17,7 +17,7 @@ import {
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import type { AdapterResult, ProcessClient } from '../Client.ts'
 import { createDeferredWork, waitForHandling } from './DeferredWork.ts'
-import { campaigns, hasSteppedDown, NEW_SERVER, type Wait, waitForTimer } from './Waits.ts'
+import { campaigns, hasSteppedDown, NEW_SERVER, type ClockWait, waitForTimer } from './Waits.ts'
 
 /** A timer that has not fired after this much of its server's time never fires. */
 const NEVER_MS = 60_000
@@ -31,7 +31,11 @@ type Events<Result> = Generator<AdapterInput | ClockEvent, Result, EventResponse
  * Runs a server's clock until a wait is over, and returns the steps that it took. A server may be waiting for
  * responses that the network has lost, so its calls fail if time alone does not help.
  */
-function* pursue(server: ServerId, wait: Wait, crash?: number): Events<readonly StepResponse[]> {
+function* pursue(
+  server: ServerId,
+  wait: ClockWait,
+  crash?: number,
+): Events<readonly StepResponse[]> {
   const steps: StepResponse[] = []
   function* give(action: ClockEvent['action'], args: ClockEvent['args']): Events<boolean> {
     const response = yield { server, action, args, ...(crash !== undefined && { crash }) }
@@ -114,7 +118,7 @@ const createTranslator = (servers: readonly ServerId[]) => {
   const states = new Map<ServerId, ObservedState>()
   const timerSteps = new Map<ServerId, readonly StepResponse[]>()
   const waitForWork = createDeferredWork(servers)
-  function* passTime({ server, crash }: AdapterInput, start: ObservedState, wait: Wait) {
+  function* passTime({ server, crash }: AdapterInput, start: ObservedState, wait: ClockWait) {
     const steps = yield* pursue(server, wait, crash)
     return steps.flatMap((step, k) => splitOffElection(steps[k - 1]?.state ?? start, step))
   }

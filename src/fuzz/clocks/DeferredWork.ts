@@ -10,7 +10,7 @@ import { isQuorum } from '../../raft/Quorum.ts'
 import type { Index, ServerId, Term } from '../../raft/Scalars.ts'
 import type { AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
-import { configurationIn, HEARTBEAT_MS, repeatsHeartbeats, type Wait } from './Waits.ts'
+import { configurationIn, HEARTBEAT_MS, repeatsHeartbeats, type ClockWait } from './Waits.ts'
 
 /**
  * Less than an election timeout. A candidate that waits for every response must see its calls fail before it
@@ -61,7 +61,7 @@ const ignores = (
 export const waitForHandling = (
   message: ObservedMessage,
   after: ObservedState,
-): Wait | undefined =>
+): ClockWait | undefined =>
   ignores(message, after)
     ? {
         isOver: (steps) => steps.some(({ state }) => !ignores(message, state)),
@@ -96,7 +96,11 @@ export const createDeferredWork = (servers: readonly ServerId[]) => {
     acknowledged.set(source, Math.max(index, acknowledged.get(source) ?? 0))
     return !hadQuorum && hasQuorum() && (index === 0 || index > inherited) ? index : undefined
   }
-  return (input: AdapterInput, before: ObservedState, after: ObservedState): Wait | undefined => {
+  return (
+    input: AdapterInput,
+    before: ObservedState,
+    after: ObservedState,
+  ): ClockWait | undefined => {
     const index = input.received && count(input.received.message, before)
     const { commitIndex = 0, role } = after
     const due = Math.max(index ?? 0, commitIndex > (before.commitIndex ?? 0) ? commitIndex : 0)

@@ -8,7 +8,7 @@ import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 type Steps = readonly StepResponse[]
 
 /** A reason to run a server's clock. The functions take the steps since the wait began. */
-export interface Wait {
+export interface ClockWait {
   readonly isOver: (steps: Steps) => boolean
   /** The time without any step after which the server may be waiting for a response. */
   readonly patienceMs: number
@@ -88,7 +88,7 @@ const waitForHeartbeats = (
   before: ObservedState,
   peers: readonly ServerId[],
   previous: Steps,
-): Wait => {
+): ClockWait => {
   const isBrief = previous.filter((step) => followersReached([step]).length > 0).length > 1
   const unreached = (steps: Steps) => peers.filter((j) => !followersReached(steps).includes(j))
   const allowed = isBrief ? peers.length - 1 : 0
@@ -111,9 +111,9 @@ export const waitForTimer = (
   before: ObservedState,
   servers: readonly ServerId[],
   previous: Steps,
-): Wait | undefined => {
+): ClockWait | undefined => {
   const peers = membersOf(configurationIn(before, servers)).filter((j) => j !== server)
-  const until = (isOver: Wait['isOver']): Wait => ({
+  const until = (isOver: ClockWait['isOver']): ClockWait => ({
     isOver,
     patienceMs: ELECTION_MS,
     blockers: () => peers,

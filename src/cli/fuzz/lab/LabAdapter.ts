@@ -45,7 +45,7 @@ const NEEDS_GO =
   'cannot run "go", which --lab needs; install Go 1.27 or later, and put it on the PATH'
 
 const compile = async (io: Io, lab: string, solution: string, directory: string) => {
-  const command = `GOWORK=off GOTMPDIR="$PWD" go run -trimpath -buildvcs=false ./build ${shellQuote(solution)}`
+  const command = `GOWORK=off GOTMPDIR="$PWD" go run -trimpath -buildvcs=false ./compile ${shellQuote(solution)}`
   const { code, stderr } = await io.runCommand(command, directory)
   // This is the shell's exit code for a missing program.
   if (code === 127) return E.left<Problem>({ message: NEEDS_GO })
