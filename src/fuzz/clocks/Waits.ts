@@ -12,7 +12,7 @@ export interface ClockWait {
   readonly isOver: (steps: Steps) => boolean
   /** The time without any step after which the server may be waiting for a response. */
   readonly patienceMs: number
-  /** The same limit after its calls have failed. Without it, the wait is as long as any timer can be. */
+  /** The same limit after its calls have failed. If it is absent, the limit is the longest allowed timeout. */
   readonly limitMs?: number
   /** Returns true if the server is active, but more time alone will not end the wait. */
   readonly repeats?: (steps: Steps) => boolean
